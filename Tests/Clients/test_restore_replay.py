@@ -130,9 +130,11 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
     # The issuer asks for the authentication by a soft decline.
     assert [it["state"] for it in site.journal.movements(1500)] == ["declined", "captured"]
 
-    must("settlement", "resend", f"{deferred.id}:restored", "--note", "it is wanted", *copy.asked)
+    resend = ["settlement", "resend", f"{deferred.id}:restored", "--note", "wanted", *copy.asked]
+    assert "may have charged it" in refused(75, *resend)
     assert copy.v1.payment_intents.retrieve(deferred.id).status == "processing"
     must("backup", "close-window", "acquirer", "--note", "nothing in its portal", *copy.asked)
+    must(*resend)
     assert outcome(copy.v1, deferred.id).status == "succeeded"
 
 
@@ -224,7 +226,34 @@ def test_the_lost_charge_of_a_deferral_that_an_operator_has_failed_is_named(site
     adopt(copy)
     must("clock", "advance", "2d", *copy.asked)
     eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    resend = ["settlement", "resend", f"{sale.id}:restored", "--note", "wanted", *copy.asked]
+    assert "adopt the lines of its amount" in refused(75, *resend)
     must("settlement", "fail", f"{sale.id}:restored", "--note", "not wanted", *copy.asked)
     adopt_line(copy, 4321)
     eventually(lambda: any(it.endswith(":canceled") for it in breaks(copy)), within=60)
     assert len(site.journal.movements(4321)) == 1
+
+
+def test_a_line_that_was_written_off_is_named_before_a_deferral_is_resent(site: Site) -> None:
+    original = SiteCluster(site).start()
+    opt_in(original.base, original.key)
+    must("links", "drain", "acquirer", *original.asked)
+    sale, backup = original.pay(4321), original.back_up()
+    with site.without_archive():
+        original.v1.payment_intents.cancel(sale.id)
+        must("links", "undrain", "acquirer", *original.asked)
+        assert outcome(original.v1, original.pay(4321).id).status == "succeeded"
+        original.kill(*original.names)
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    adopt(copy)
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    line, held = breaks(copy)
+    must("settlement", "write-off", line, "--note", "of an unknown shop", *copy.asked)
+    resend = ["settlement", "resend", held, "--note", "it is another purchase", *copy.asked]
+    assert "may be its charge" in refused(75, *resend)
+    [found] = must("settlement", "breaks", *copy.asked)
+    assert line in found["detail"] and len(site.journal.movements(4321)) == 1
+    must(*resend)
+    assert outcome(copy.v1, sale.id).status == "succeeded"

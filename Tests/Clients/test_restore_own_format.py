@@ -1,0 +1,91 @@
+"""A copy guesses nothing from the rows of a host's own format."""
+
+import time
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.site import Site, SiteCluster, must, refused
+from support.waiting import eventually
+from test_restore_window import lost_after, opened
+
+pytestmark = pytest.mark.long
+
+COLUMNS = {"date": "Date", "kind": "Type", "reference": "RRN", "gross": "Amount", "merchant": "MID"}
+
+
+class Host:
+    """Its files have neither a batch nor a time of day."""
+
+    def __init__(self, site: Site, folder: Path, **settings: Any):
+        self.inbox, self.day = folder / "in", time.strftime("%Y-%m-%d", time.gmtime())
+        self.inbox.mkdir(parents=True)
+        kinds = {"sale": "Sale", "refund": "Refund"}
+        link = {"name": "host", "mode": "test", "address": f"127.0.0.1:{site.port}", **settings}
+        link |= {"echo_interval": "500ms", "quiet_period": "1s", "folder": str(folder)}
+        link["settlement"] = {"currency": "usd", "kinds": kinds, "columns": COLUMNS}
+        self.original = SiteCluster(site, links=[link], banks=None).start()
+
+    def row(self, kind: str, sale: int, amount: str, merchant: str = "") -> str:
+        reference = self.original.journal.movement(sale)["rrn"]
+        return f"{self.day},{kind},{reference},{amount},{merchant}"
+
+    def deliver(self, cluster: SiteCluster, name: str, *rows: str) -> None:
+        (self.inbox / name).write_text("\n".join([",".join(COLUMNS.values()), *rows, ""]))
+        eventually(
+            lambda: any(
+                it.get("name") == name and it["is_read"]
+                for it in must("settlement", "list", *cluster.asked)["files"]
+            )
+        )
+
+
+def breaks(cluster: SiteCluster) -> list[tuple[str, int, str]]:
+    found = must("settlement", "breaks", *cluster.asked)
+    return [(it["kind"], it["difference"], it["actions"][0]) for it in found]
+
+
+def test_a_lost_refund_that_equals_an_earlier_row_is_named(site: Site, tmp_path: Path) -> None:
+    host = Host(site, tmp_path / "exports")
+    original = host.original
+    sale = {amount: original.pay(amount).id for amount in (5000, 6000, 7000)}[5000]
+    refund = {"payment_intent": sale, "amount": 100}
+    assert original.v1.refunds.create(refund).status == "succeeded"
+    row, first = host.row("Refund", 5000, "-1.00"), host.row("Sale", 5000, "50.00")
+    host.deliver(original, "sales.csv", first)
+    host.deliver(original, "a.csv", row)
+    copy = lost_after(original, lambda: [original.v1.refunds.create(refund) for _ in range(3)])
+    opened(copy)
+    copy.await_all_ready()
+
+    host.deliver(copy, "sales-again.csv", first)
+    assert breaks(copy) == []
+    # As a copy of the earlier file, as its longer version, and as an overlap with it.
+    longer, other = host.row("Sale", 6000, "60.00"), host.row("Sale", 7000, "70.00")
+    for count, rows in enumerate([[row], [row, longer], [other, row]], start=1):
+        host.deliver(copy, f"b{count}.csv", *rows)
+        assert breaks(copy) == [("duplicate", -100, "charge")] * count
+
+
+def test_a_merchant_number_moves_only_with_the_archive(site: Site, tmp_path: Path) -> None:
+    host = Host(site, tmp_path / "exports", identity={"category": "5999", "terminals": ["T1"]})
+    original = host.original
+    [shop] = original.sections["merchants"]
+    assign = ["merchants", "assign", shop["id"], "--link", "host", "--merchant-number"]
+    eventually(lambda: must(*assign, "77", *original.asked))
+
+    def unarchived() -> None:
+        assert "backup.destination" in refused(75, *assign, "88", *original.asked)
+        original.pay(7000)
+        original.pay(8000)
+
+    copy = lost_after(original, unarchived)
+    opened(copy)
+    copy.await_all_ready()
+    host.deliver(copy, "a.csv", host.row("Sale", 7000, "70.00", "77"))
+    assert (list(copy.payments()), breaks(copy)) == ([7000], [])
+    # A number that has moved since the window began may have been another merchant's.
+    for number in ("88", "77"):
+        eventually(lambda number=number: must(*assign, number, *copy.asked))
+    host.deliver(copy, "b.csv", host.row("Sale", 8000, "80.00", "77"))
+    assert (list(copy.payments()), breaks(copy)) == ([7000], [("missing_with_us", 8000, "adopt")])
