@@ -407,8 +407,10 @@ def test_support_reads_names_in_one_request_and_removes_a_card(
     expect(viewer.button("Remove")).to_have_count(0)
     tab.open(f"customers/{customer}")
     [card] = shop.v1.customers.payment_methods.list(customer)
+    paid = shop.pay(600, customer=customer, payment_method=card.id)
     tab.act("Remove")
     expect(tab.main).to_contain_text("No payment method is saved")
+    assert shop.v1.refunds.create({"payment_intent": paid.id}).status != "failed"
     assert not shop.v1.customers.payment_methods.list(customer).data
     owner.open("audit")
     expect(owner.main.get_by_role("listitem").filter(has_text=card.id)).to_contain_text(tab.email)
