@@ -79,4 +79,25 @@ struct OrderFolderTests {
         #expect(files.taken == (isClosed ? [] : [[1]]))
         #expect(Array(files.files.keys) == ["/sent/A"])
     }
+
+    @Test("a key passes to another order unless its holder is delivered", arguments: 0..<3)
+    func key(step: Int) throws {
+        let files = Files()
+        let folder = OrderFolder("", in: files)
+        #expect(try folder.claim("K", for: "A", at: 0))
+        files.stepsLeft = step
+        files.interruption = { () throws(FileError) in
+            throw FileError(operation: "write", path: "", code: 5, reason: "")
+        }
+        #expect((try? folder.deliver([1], id: "A", token: "a")) == nil)
+        files.stepsLeft = -1
+        // The second step makes the record.
+        let isDelivered = step == 2
+        #expect(try folder.claim("K", for: "B", at: 60) == !isDelivered)
+        #expect(
+            try folder.deliver([1], id: "A", token: "b") == (isDelivered ? .delivered : .closed))
+        #expect(files.taken.count == (isDelivered ? 1 : 0))
+        #expect(try folder.claim("K", for: "A", at: 60))
+        #expect(try folder.claim("K", for: "C", at: 31 * 86_400))
+    }
 }

@@ -23,7 +23,9 @@ public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
 
     /// Without a tail.
     public static let characterCount = 26
-    private static let tailCounts = [0, 9, 29]
+    /// With the tail that names the payment.
+    public static let characterCountMax = 55
+    private static let tailCounts = [0, 9, characterCountMax - characterCount]
     /// Stands for the shard in the payments of `sunny links check`.
     public static let checkShard: UInt32 = 1295
 

@@ -10,8 +10,10 @@ public struct DebitReference: Hashable, Sendable, CustomStringConvertible {
     /// Only the chance at the end of a reference has small letters.
     private static let mixedCount = 5
 
+    /// Drops the reference's tail, for which an id of ISO 20022 has no room.
     public init(_ reference: ProcessorReference, isRefund: Bool) {
-        self.reference = reference
+        let head = reference.description.prefix(ProcessorReference.characterCount)
+        self.reference = ProcessorReference(String(head)) ?? reference
         self.isRefund = isRefund
     }
 

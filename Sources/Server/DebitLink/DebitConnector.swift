@@ -17,6 +17,8 @@ package struct DebitConnector: Connector {
     package var abilities: LinkAbilities {
         var abilities = LinkAbilities()
         (abilities.holdsFirst, abilities.methods) = (true, [.sepaDebit])
+        // The folder keeps both, as the bank has no room for them.
+        (abilities.takesDerivedKeys, abilities.naming) = (true, .payment(nil))
         return abilities
     }
 
@@ -44,7 +46,9 @@ package struct DebitConnector: Connector {
             address: billing.city.map { TownAndCountry(town: $0, country: billing.country ?? "") },
             merchant: operation.statementText ?? operation.merchantName, mandate: mandate,
             decided: operation.trace.transmittedAt)
-        return LinkMessage(DebitMessage.order(order).encoded)
+        guard operation.hasDerivedKey else { return LinkMessage(DebitMessage.order(order).encoded) }
+        let key = operation.idempotencyKey()
+        return LinkMessage(DebitMessage.keyed(order, key: key, operation.reference).encoded)
     }
 
     package func read(_ answer: LinkMessage, to operation: LinkOperation) -> Reading {
@@ -53,15 +57,17 @@ package struct DebitConnector: Connector {
         case (.closed?, .reverse): .approved()
         case (.closed?, .refund): .declined(Decline(reason: .generic, responseCode: "erased"))
         case (.closed?, _): .rejected
+        case (.repeated?, _): .keyUsed
         case (nil, _): .unknown
         }
     }
 
     package func name(of message: LinkMessage) -> String {
-        guard case .order(let order)? = try? DebitMessage(encoded: message.bytes) else {
-            return "close"
+        switch try? DebitMessage(encoded: message.bytes) {
+        case .order(let order)?, .keyed(let order, _, _)?:
+            order.id.isRefund ? "pain.001" : "pain.008"
+        case .close?, nil: "close"
         }
-        return order.id.isRefund ? "pain.001" : "pain.008"
     }
 
     package func summary(of answer: LinkMessage) -> AnswerSummary {
@@ -75,15 +81,23 @@ enum DebitMessage: BinaryCodable {
     case order(DebitOrder)
     /// Rules out the delivery of a debit, unless that has begun.
     case close(ProcessorReference)
+    /// A debit with its derived key and its whole reference. From version 21 of the cluster on.
+    case keyed(DebitOrder, key: String, ProcessorReference)
 
     func encode(to writer: inout ByteWriter) {
         switch self {
         case .order(let order): writer.fields(true, order)
         case .close(let reference): writer.fields(false, reference)
+        case .keyed(let order, let key, let reference): writer.fields(2, order, key, reference)
         }
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
-        self = try reader.field(Bool.self) ? .order(try reader.field()) : .close(try reader.field())
+        switch try reader.readByte() {
+        case 0: self = .close(try reader.field())
+        case 1: self = .order(try reader.field())
+        case 2: self = .keyed(try reader.field(), key: try reader.field(), try reader.field())
+        default: throw .invalid(what: "debit message", offset: reader.offset - 1)
+        }
     }
 }

@@ -64,16 +64,21 @@ package actor DebitTransport: LinkTransport {
         let (id, bytes): (String, [UInt8]?)
         switch request {
         case .close(let debit): (id, bytes) = ("\(DebitReference(debit, isRefund: false))", nil)
-        case .order(let order):
+        case .order(let order), .keyed(let order, _, _):
             // A refund to an erased account is closed, unless it was delivered before.
             let iban = card?.number.reveal { String(decoding: $0, as: UTF8.self) }
             id = "\(order.id)"
             bytes = iban.map { order.document(iban: $0, from: profile, at: loop.wallTime) }
         }
-        let token = Base62.random(16, from: parts.random)
+        let (token, now) = (Base62.random(16, from: parts.random), loop.wallTime.seconds)
         let fate = await run { folder throws(FileError) in
             guard let bytes else { return try folder.close(id) }
-            return try folder.deliver(bytes, id: id, token: token)
+            guard case .keyed(_, let key, let reference) = request else {
+                return try folder.deliver(bytes, id: id, token: token)
+            }
+            guard try folder.claim(key, for: id, at: now) else { return .repeated }
+            // A restored cluster finds the payment of a lost debit by this beginning.
+            return try folder.deliver(bytes, id: id, token: "\(reference)\(token)")
         }
         parts.metrics.messageSent(link: parts.options.name)
         let connection = LinkConnection(group: parts.owner.group, term: parts.owner.term, stream: 1)

@@ -6,6 +6,8 @@ import Primitives
 ///     staged/ID.TOKEN    the order, under a name that only its writer knows
 ///     sent/ID            made once: the token of the order that counts, or nothing for a close
 ///     out/ID.xml         that order, moved here; the transfer program removes it
+///     sent/key-KEY       made once: the first debit with this idempotency key, and its time
+///     sent/key-ID        the same for the debit that has the key after ID
 ///
 /// Only the order whose token is in `sent/` is moved, and a file can be moved once. So any later
 /// call can finish a delivery, and none can repeat it. Every call blocks.
@@ -14,7 +16,14 @@ package struct OrderFolder: Sendable {
         case delivered
         /// It was not delivered, and never will be.
         case closed
+        /// Another order was delivered under its key, and a restore has lost that one.
+        case repeated
     }
+
+    /// Longer than a debit waits for its bank. A key that returns after it is a new payment's.
+    private static let keySeconds: Int64 = 30 * 86_400
+    /// More than the attempts of a payment, in several clusters.
+    private static let claimCountMax = 1024
 
     private let path: String
     private let files: any FileExchange
@@ -30,12 +39,30 @@ package struct OrderFolder: Sendable {
         return try decide(id, for: token)
     }
 
+    /// False if another order was delivered under this key. Closes those that were not.
+    package func claim(_ key: String, for id: String, at seconds: Int64) throws(FileError) -> Bool {
+        var name = key
+        for _ in 0..<Self.claimCountMax {
+            let words = try record("\(id) \(seconds)", as: "key-\(name)").split(separator: " ")
+            guard words.count == 2, let since = Int64(words[1]) else { return false }
+            name = String(words[0])
+            if name == id { return true }
+            if since > seconds - Self.keySeconds, try close(name) == .delivered { return false }
+        }
+        return false
+    }
+
     package func close(_ id: String) throws(FileError) -> Fate { try decide(id, for: "") }
 
+    /// Returns the text of the record's first writer.
+    private func record(_ text: String, as name: String) throws(FileError) -> String {
+        let record = "\(path)/sent/\(name)"
+        try files.create(Array(text.utf8), at: record)
+        return String(decoding: try files.read(record, at: 0, count: 128), as: UTF8.self)
+    }
+
     private func decide(_ id: String, for token: String) throws(FileError) -> Fate {
-        let (record, staged) = ("\(path)/sent/\(id)", "\(path)/staged")
-        try files.create(Array(token.utf8), at: record)
-        let winner = String(decoding: try files.read(record, at: 0, count: 64), as: UTF8.self)
+        let (winner, staged) = (try record(token, as: id), "\(path)/staged")
         if !winner.isEmpty {
             try files.move("\(staged)/\(id).\(winner)", to: "\(path)/out/\(id).xml")
         }

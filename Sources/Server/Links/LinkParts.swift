@@ -46,7 +46,7 @@ package struct LinkParts: Sendable {
 
     /// A link that only its owner's file names has the first connector.
     func hasProcessor(isLive: Bool) -> Bool {
-        options.contains { $0.web != nil && $0.isLive == isLive }
+        options.contains { ($0.web != nil || $0.creditor != nil) && $0.isLive == isLive }
     }
 
     func connector(of link: String) -> any Connector {

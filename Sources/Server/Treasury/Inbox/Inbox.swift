@@ -342,8 +342,15 @@ struct Inbox {
     private func account(of line: inout DebitLine, _ intake: inout Intake) async throws(LineFault)
         -> LedgerAccount
     {
-        _ = try await LostMoney(treasury: treasury).adoptUnknown(
-            lost(.debit(line)), at: source.name, on: intake.day)
+        let money = LostMoney(treasury: treasury)
+        let own = try await money.naming(lost(.debit(line)), by: source)
+        // The adoption enters the payment's lane, so the lines before it are committed first.
+        if case .processor(let named)? = own,
+            intake.payments.contains(where: { $0.actor.id == named.reference?.payment })
+        {
+            throw .tooEarly
+        }
+        _ = try await money.adoptUnknown(own, at: source.name, on: intake.day)
         guard let place = await treasury.attempt(line.reference.attempt, at: source.name),
             let payment = await replica.payment(place.payment),
             BookSource(link: source.name, merchant: nil).made(

@@ -3,6 +3,7 @@ import Cluster
 import Connectors
 import Environment
 import Gateway
+import ISO20022
 import Links
 import Payments
 import Primitives
@@ -44,7 +45,26 @@ struct LostMoney {
         return await place(of: line, at: link)
     }
 
-    /// The same for a processor's lines.
+    /// Gives an unknown debit's line the reference that names its payment and merchant. The record
+    /// of its order begins with that, unless it is older or removed. Throws only `tooEarly`.
+    func naming(_ line: LostLine?, by source: ClearingSource) async throws(LineFault) -> LostLine? {
+        guard case .processor(var own)? = line, own.kind == .capture, let short = own.reference,
+            await treasury.attempt(short.attempt, at: source.name) == nil
+        else { return line }
+        let path = "\(source.folder.sent)/\(DebitReference(short, isRefund: false))"
+        let found = await treasury.inFolder(of: source) { files -> [UInt8] in
+            try files.revision(of: path) == nil
+                ? [] : files.read(path, at: 0, count: ProcessorReference.characterCountMax)
+        }
+        guard let bytes = found else { throw .tooEarly }
+        guard let whole = (try? TextDecoder.text(bytes)).flatMap(ProcessorReference.init),
+            whole == short
+        else { return line }
+        own.reference = whole
+        return .processor(own)
+    }
+
+    /// Adopts the unknown payments of a processor's lines.
     func adoptUnknown(in lines: [BookLine], of source: BookSource) async throws(LineFault) {
         let captures = lines.filter { $0.kind == .capture }
         for record in ProcessorRecord.all(in: captures, of: source) {

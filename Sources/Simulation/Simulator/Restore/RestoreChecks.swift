@@ -1,5 +1,6 @@
 import Clearing
 import Payments
+import ProcessorHost
 import Processors
 
 /// Holds each order against the books of the counterparts, after the operator has refunded the
@@ -51,6 +52,9 @@ struct RestoreChecks {
         if kept.count > 1 { return "P2 charged twice and not named" }
         if kept.isEmpty { return "P2 the only charge was refunded as a double" }
         if chargesOnce, charges.count > 1 { return "P2 charged twice at a link that promises once" }
+        if charges.count(where: { $0.kind == .sepa }) > 1 {
+            return "P2 a debit was collected twice"
+        }
         if !order.has(amount: kept[0].captured) { return "P2 captured twice" }
         let refunds = kept[0].lines.filter { $0.kind == .refund }.map(\.amount)
         // A repetition waits for the window, and is refused after it.

@@ -397,6 +397,12 @@ final class RestoreRun: @unchecked Sendable {
             ("refund_adopted", payments.contains { $0.refunds.contains(where: \.isAdopted) }),
             ("deferred", payments.contains { $0.offline != nil && $0.offline?.device == nil }),
             ("archived_first", archivesFirst),
+            (
+                "debit_recognized",
+                payments.flatMap(\.attempts).contains {
+                    $0.trace.link == "sepa" && $0.refusal == .keyUsed
+                }
+            ),
             ("paid_out", try !others.bankLines().acceptedPayouts.isEmpty),
         ]
         cases.formUnion(seen.filter(\.1).map(\.0))
