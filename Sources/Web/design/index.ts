@@ -3,6 +3,7 @@ export * from "./amountEntry";
 export * from "./Badge";
 export * from "./Button";
 export * from "./Chart";
+export * from "./CopyButton";
 export * from "./Dialog";
 export * from "./digits";
 export * from "./Facts";

@@ -1,13 +1,21 @@
+tag: Accounts
+
 paths:
   /v1/account:
     get:
       operationId: getOwnAccount
+      summary: Retrieve your account
+      description: Returns the key's account, with its country and address.
+      x-permission: account:read
+      x-manual: [docs/reference/links/identities.md#country-address-and-tax-id]
       responses:
         "200": {$ref: "#/components/responses/Account"}
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: updateOwnAccount
-      description: The older address of `/v1/accounts/{id}`.
+      summary: Update your account
+      description: An alias of `/v1/accounts/{id}`.
+      x-permission: account:write
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -38,6 +46,9 @@ paths:
   /v1/accounts:
     get:
       operationId: listConnectedAccounts
+      summary: List connected accounts
+      description: The list is always empty.
+      x-permission: account:read
       parameters:
         - $ref: "#/components/parameters/limit"
       responses:
@@ -47,6 +58,9 @@ paths:
   /v1/accounts/{id}:
     get:
       operationId: getAccount
+      summary: Retrieve an account
+      description: Returns only the key's own account.
+      x-permission: account:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
       responses:
@@ -55,7 +69,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateAccount
+      summary: Update an account
       description: Sets the logo of the key's own account, in the key's mode.
+      x-permission: account:write
+      x-manual: [docs/reference/api/receipts.md#logo]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -87,6 +104,9 @@ paths:
   /v1/accounts/{id}/external_accounts:
     get:
       operationId: listExternalAccounts
+      summary: List external accounts
+      description: The list is always empty.
+      x-permission: account:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
         - $ref: "#/components/parameters/limit"
@@ -99,6 +119,9 @@ paths:
   /v1/accounts/{id}/external_accounts/{part}:
     get:
       operationId: getExternalAccount
+      summary: Retrieve an external account
+      description: Returns the `destination` of a payout.
+      x-permission: account:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
         - name: part

@@ -1,7 +1,12 @@
+tag: Balance
+
 paths:
   /v1/balance:
     get:
       operationId: getBalance
+      summary: Retrieve the balance
+      x-permission: balance:read
+      x-manual: [docs/reference/money/settlement.md]
       responses:
         "200": {$ref: "#/components/responses/Balance"}
         "403": {$ref: "#/components/responses/Forbidden"}

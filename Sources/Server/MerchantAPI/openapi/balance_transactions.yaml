@@ -1,7 +1,11 @@
+tag: Balance transactions
+
 paths:
   /v1/balance_transactions:
     get:
       operationId: listBalanceTransactions
+      summary: List balance transactions
+      x-permission: balance_transactions:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: currency, in: query, schema: {$ref: "#/components/schemas/CurrencyParameter"}}
@@ -32,6 +36,8 @@ paths:
   /v1/balance_transactions/{id}:
     get:
       operationId: getBalanceTransaction
+      summary: Retrieve a balance transaction
+      x-permission: balance_transactions:read
       parameters:
         - name: id
           in: path

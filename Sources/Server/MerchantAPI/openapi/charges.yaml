@@ -1,7 +1,11 @@
+tag: Charges
+
 paths:
   /v1/charges:
     get:
       operationId: listCharges
+      summary: List charges
+      x-permission: charges:read
       parameters:
         - {name: payment_intent, in: query, schema: {$ref: "#/components/schemas/PaymentIntentId"}}
         - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
@@ -19,9 +23,12 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createCharge
+      summary: Create a charge
       description: >-
         Creates a payment intent and confirms it. A card whose cardholder has to approve is
-        declined.
+        declined. Needs `source`, `customer` or both.
+      x-permission: charges:write
+      x-example: [amount=2000, currency=usd, source=tok_visa]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -68,6 +75,8 @@ paths:
   /v1/charges/{id}:
     get:
       operationId: getCharge
+      summary: Retrieve a charge
+      x-permission: charges:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - name: expand
@@ -81,7 +90,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateCharge
+      summary: Update a charge
       description: Changes the charge's payment intent too.
+      x-permission: charges:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -118,6 +130,9 @@ paths:
   /v1/charges/{id}/capture:
     post:
       operationId: captureCharge
+      summary: Capture a charge
+      description: Releases the rest of the hold.
+      x-permission: charges:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -144,6 +159,8 @@ paths:
   /v1/charges/{id}/refunds:
     get:
       operationId: listChargeRefunds
+      summary: List a charge's refunds
+      x-permission: refunds:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/limit"
@@ -165,6 +182,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createChargeRefund
+      summary: Create a refund of a charge
+      x-permission: refunds:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -194,6 +213,9 @@ paths:
   /v1/charges/search:
     get:
       operationId: searchCharges
+      summary: Search charges
+      x-permission: charges:read
+      x-example: ["query=status:'succeeded'"]
       parameters:
         - name: query
           in: query

@@ -1,7 +1,11 @@
+tag: Checkout Sessions
+
 paths:
   /v1/checkout/sessions:
     get:
       operationId: listSessions
+      summary: List Checkout Sessions
+      x-permission: checkout_sessions:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SessionId"}}
@@ -26,6 +30,14 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createSession
+      summary: Create a Checkout Session
+      x-permission: checkout_sessions:write
+      x-manual: [docs/reference/api/checkout.md#sessions]
+      x-example:
+        - mode=payment
+        - line_items[0][price]=PRICE_ID
+        - line_items[0][quantity]=1
+        - success_url=https://shop.example/thanks
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -57,6 +69,8 @@ paths:
   /v1/checkout/sessions/{id}:
     get:
       operationId: getSession
+      summary: Retrieve a Checkout Session
+      x-permission: checkout_sessions:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
         - name: expand
@@ -70,6 +84,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateSession
+      summary: Update a Checkout Session
+      x-permission: checkout_sessions:write
+      x-manual: [docs/reference/api/checkout.md#updates]
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -91,6 +109,8 @@ paths:
   /v1/checkout/sessions/{id}/expire:
     post:
       operationId: expireSession
+      summary: Expire a Checkout Session
+      x-permission: checkout_sessions:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
         - name: expand
@@ -109,6 +129,8 @@ paths:
   /v1/checkout/sessions/{id}/line_items:
     get:
       operationId: listSessionLineItems
+      summary: List a Checkout Session's line items
+      x-permission: checkout_sessions:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
         - $ref: "#/components/parameters/limit"
@@ -127,7 +149,9 @@ paths:
   /v1/payment_pages/{id}:
     get:
       operationId: getPaymentPage
-      description: The address of an open checkout session.
+      summary: Retrieve a payment page
+      description: Returns the URL of an open Checkout Session.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
       security: [{publishable: []}]
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}

@@ -21,6 +21,23 @@ servers: [{url: /}]
 
 security: [{basic: []}, {bearer: []}]
 
+# The order of the references. Each file names its tag.
+x-tagGroups:
+  - name: Payments
+    tags: [Payment intents, Setup intents, Charges, Refunds, Payment methods, Tokens, Mandates,
+      Customers]
+  - name: Checkout
+    tags: [Checkout Sessions, Payment links, Products, Prices, Customer sessions, Elements sessions]
+  - name: Money
+    tags: [Balance, Balance transactions, Payouts, Disputes, Files, Reports]
+  - name: Fraud
+    tags: [Reviews, Rules, Value lists, Early fraud warnings]
+  - name: Account
+    tags: [Accounts, Events, Webhook endpoints, Publishable keys, Method configurations,
+      Offline settings, Devices, Redaction jobs, Privacy exports]
+  - name: Compatibility
+    tags: [Invoice payments, Legacy routes]
+
 # Added to every path and operation, and to every response that names no headers of its own.
 every:
   path:

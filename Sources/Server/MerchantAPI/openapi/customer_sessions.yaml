@@ -1,11 +1,17 @@
+tag: Customer sessions
+
 paths:
   /v1/customer_sessions:
     post:
       operationId: createCustomerSession
-      description: |
-        Stores nothing, so that a retry makes another customer session. A restricted key has to
-        read payment methods for `payment_method_redisplay`, and to write them for
+      summary: Create a customer session
+      description: >-
+        Stores nothing, so that a retry makes another customer session. A restricted key has to read
+        payment methods for `payment_method_redisplay`, and to write them for
         `payment_method_remove`.
+      x-permission: customers:write
+      x-manual: [docs/reference/api/publishable-keys.md#customer-sessions]
+      x-example: [customer=CUSTOMER_ID, "components[payment_element][enabled]=true"]
       requestBody:
         required: true
         content:

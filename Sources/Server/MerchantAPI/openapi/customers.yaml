@@ -1,7 +1,13 @@
+tag: Customers
+
 paths:
   /v1/customers:
     get:
       operationId: listCustomers
+      summary: List customers
+      description: >-
+        `email` is case-sensitive, and combines only with `limit` and `starting_after`.
+      x-permission: customers:read
       parameters:
         - name: email
           in: query
@@ -21,6 +27,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createCustomer
+      summary: Create a customer
+      description: Give at most one of `payment_method` and `source`.
+      x-permission: customers:write
+      x-example: [name=Ada, email=ada@example.com]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -65,6 +75,8 @@ paths:
   /v1/customers/{id}:
     get:
       operationId: getCustomer
+      summary: Retrieve a customer
+      x-permission: customers:read
       parameters:
         - name: expand
           in: query
@@ -78,6 +90,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateCustomer
+      summary: Update a customer
+      x-permission: customers:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -115,6 +130,8 @@ paths:
         "409": {$ref: "#/components/responses/KeyInUse"}
     delete:
       operationId: deleteCustomer
+      summary: Delete a customer
+      x-permission: customers:write
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -127,6 +144,9 @@ paths:
   /v1/customers/{id}/sources:
     get:
       operationId: listCustomerSources
+      summary: List a customer's sources
+      description: The list is always empty.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
@@ -139,6 +159,9 @@ paths:
   /v1/customers/{id}/subscriptions:
     get:
       operationId: listCustomerSubscriptions
+      summary: List a customer's subscriptions
+      description: The list is always empty.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
@@ -150,6 +173,9 @@ paths:
   /v1/customers/{id}/tax_ids:
     get:
       operationId: listCustomerTaxIds
+      summary: List a customer's tax ids
+      description: The list is always empty.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
@@ -161,7 +187,9 @@ paths:
   /v1/customers/{id}/payment_methods:
     get:
       operationId: listCustomerPaymentMethods
+      summary: List a customer's payment methods
       description: A restricted key has to read customers and payment methods.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/methodType"
@@ -182,7 +210,9 @@ paths:
   /v1/customers/{id}/payment_methods/{part}:
     get:
       operationId: getCustomerPaymentMethod
+      summary: Retrieve a customer's payment method
       description: A restricted key has to read customers and payment methods.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - name: part
@@ -202,6 +232,9 @@ paths:
   /v1/customers/search:
     get:
       operationId: searchCustomers
+      summary: Search customers
+      x-permission: customers:read
+      x-example: ["query=email:'ada@example.com'"]
       parameters:
         - name: query
           in: query

@@ -1,7 +1,11 @@
+tag: Devices
+
 paths:
   /v1/devices:
     get:
       operationId: listDevices
+      summary: List devices
+      x-permission: devices:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {type: string}}
@@ -17,6 +21,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: registerDevice
+      summary: Register a device
+      x-permission: devices:write
+      x-manual: [docs/reference/api/devices.md]
+      x-example: [public_key=PUBLIC_KEY]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -43,6 +51,8 @@ paths:
   /v1/devices/{id}:
     get:
       operationId: getDevice
+      summary: Retrieve a device
+      x-permission: devices:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -54,6 +64,8 @@ paths:
   /v1/devices/{id}/revoke:
     post:
       operationId: revokeDevice
+      summary: Revoke a device
+      x-permission: devices:write
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -66,6 +78,8 @@ paths:
   /v1/device_sales:
     get:
       operationId: listDeviceSales
+      summary: List device sales
+      x-permission: devices:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {type: string}}
@@ -83,6 +97,8 @@ paths:
   /v1/device_sales/{id}:
     get:
       operationId: getDeviceSale
+      summary: Retrieve a device sale
+      x-permission: devices:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:

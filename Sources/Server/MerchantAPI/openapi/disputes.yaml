@@ -1,7 +1,11 @@
+tag: Disputes
+
 paths:
   /v1/disputes:
     get:
       operationId: listDisputes
+      summary: List disputes
+      x-permission: disputes:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: charge, in: query, schema: {$ref: "#/components/schemas/ChargeId"}}
@@ -26,6 +30,8 @@ paths:
   /v1/disputes/{id}:
     get:
       operationId: getDispute
+      summary: Retrieve a dispute
+      x-permission: disputes:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/DisputeId"}}
         - name: expand
@@ -39,6 +45,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateDispute
+      summary: Update a dispute
+      x-permission: disputes:write
+      x-manual: [docs/reference/money/disputes.md]
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/DisputeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -66,6 +76,8 @@ paths:
   /v1/disputes/{id}/close:
     post:
       operationId: closeDispute
+      summary: Close a dispute
+      x-permission: disputes:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/DisputeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"

@@ -1,7 +1,11 @@
+tag: Early fraud warnings
+
 paths:
   /v1/radar/early_fraud_warnings:
     get:
       operationId: listFraudWarnings
+      summary: List early fraud warnings
+      x-permission: radar:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: charge, in: query, schema: {$ref: "#/components/schemas/ChargeId"}}
@@ -26,6 +30,8 @@ paths:
   /v1/radar/early_fraud_warnings/{id}:
     get:
       operationId: getFraudWarning
+      summary: Retrieve an early fraud warning
+      x-permission: radar:read
       parameters:
         - name: id
           in: path

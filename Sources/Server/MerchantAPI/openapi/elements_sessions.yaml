@@ -1,8 +1,12 @@
+tag: Elements sessions
+
 paths:
   /v1/elements/sessions:
     get:
       operationId: getElementsSession
-      description: The facts that a card field needs.
+      summary: Retrieve an elements session
+      description: Returns the settings that a card field needs.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
       security: [{publishable: []}]
       parameters:
         - {name: client_secret, in: query, schema: {type: string}}

@@ -1,7 +1,13 @@
+tag: Events
+
 paths:
   /v1/events:
     get:
       operationId: listEvents
+      summary: List events
+      description: >-
+        Give either `type` or up to 20 `types[]`. A type may end in `*`, as in `charge.*`.
+      x-permission: events:read
       parameters:
         - name: type
           in: query
@@ -23,6 +29,8 @@ paths:
   /v1/events/{id}:
     get:
       operationId: getEvent
+      summary: Retrieve an event
+      x-permission: events:read
       parameters:
         - $ref: "#/components/parameters/eventId"
       responses:
@@ -33,7 +41,10 @@ paths:
   /v1/events/{id}/retry:
     post:
       operationId: retryEvent
-      description: Sends the event to an endpoint again.
+      summary: Resend an event
+      description: Sends the event to an endpoint at once, even if a retry is scheduled.
+      x-permission: events:write
+      x-example: [webhook_endpoint=WEBHOOK_ENDPOINT_ID]
       parameters:
         - $ref: "#/components/parameters/eventId"
         - $ref: "#/components/parameters/Expect"

@@ -1,7 +1,11 @@
+tag: Files
+
 paths:
   /v1/files:
     get:
       operationId: listFiles
+      summary: List files
+      x-permission: files:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - name: purpose
@@ -20,6 +24,11 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createFile
+      summary: Upload a file
+      description: >-
+        Send it as `multipart/form-data`. The purpose is `dispute_evidence` or `business_logo`.
+      x-permission: files:write
+      x-example: [purpose=dispute_evidence, file=@receipt.pdf]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -48,6 +57,8 @@ paths:
   /v1/files/{id}:
     get:
       operationId: getFile
+      summary: Retrieve a file
+      x-permission: files:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/FileId"}}
       responses:
@@ -58,6 +69,8 @@ paths:
   /v1/files/{id}/contents:
     get:
       operationId: getFileContents
+      summary: Download a file
+      x-permission: files:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/FileId"}}
       responses:

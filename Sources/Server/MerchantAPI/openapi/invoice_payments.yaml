@@ -1,8 +1,12 @@
+tag: Invoice payments
+
 paths:
   /v1/invoice_payments:
     get:
       operationId: listInvoicePayments
+      summary: List invoice payments
       description: Always empty, as the gateway has no invoices.
+      x-permission: payment_intents:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/created"

@@ -1,7 +1,11 @@
+tag: Mandates
+
 paths:
   /v1/mandates/{id}:
     get:
       operationId: getMandate
+      summary: Retrieve a mandate
+      x-permission: payment_methods:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/MandateId"}}
         - name: expand

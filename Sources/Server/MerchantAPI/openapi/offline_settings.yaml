@@ -1,13 +1,20 @@
+tag: Offline settings
+
 paths:
   /v1/offline_settings:
     get:
       operationId: getOfflineSettings
+      summary: Retrieve the offline settings
+      x-permission: account:read
       responses:
         "200": {$ref: "#/components/responses/OfflineSettings"}
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: updateOfflineSettings
-      description: The terms of deferred payments and of devices. The merchant bears their losses.
+      summary: Update the offline settings
+      description: Sets the terms of deferred payments and devices. The merchant bears their losses.
+      x-permission: account:write
+      x-manual: [docs/reference/api/offline.md]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:

@@ -1,8 +1,12 @@
+tag: Legacy routes
+
 paths:
   /v1/balance/history:
     get:
       operationId: listBalanceHistory
-      description: The older address of `/v1/balance_transactions`.
+      summary: List balance transactions
+      description: An alias of `/v1/balance_transactions`.
+      x-permission: balance_transactions:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: currency, in: query, schema: {$ref: "#/components/schemas/CurrencyParameter"}}
@@ -33,7 +37,9 @@ paths:
   /v1/balance/history/{id}:
     get:
       operationId: getBalanceHistory
-      description: The older address of `/v1/balance_transactions/{id}`.
+      summary: Retrieve a balance transaction
+      description: An alias of `/v1/balance_transactions/{id}`.
+      x-permission: balance_transactions:read
       parameters:
         - name: id
           in: path
@@ -52,7 +58,9 @@ paths:
   /v1/charges/{id}/refund:
     post:
       operationId: refundCharge
+      summary: Refund a charge
       description: Makes a refund as `/v1/charges/{id}/refunds` does, and shows the charge.
+      x-permission: refunds:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -82,7 +90,9 @@ paths:
   /v1/charges/{id}/refunds/{part}:
     get:
       operationId: getChargeRefund
-      description: The older address of `/v1/refunds/{id}`.
+      summary: Retrieve a charge's refund
+      description: An alias of `/v1/refunds/{id}`.
+      x-permission: refunds:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - {name: part, in: path, required: true, schema: {$ref: "#/components/schemas/RefundId"}}
@@ -97,7 +107,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateChargeRefund
-      description: The older address of `/v1/refunds/{id}`.
+      summary: Update a charge's refund
+      description: An alias of `/v1/refunds/{id}`.
+      x-permission: refunds:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - {name: part, in: path, required: true, schema: {$ref: "#/components/schemas/RefundId"}}
@@ -124,7 +137,9 @@ paths:
   /v1/charges/{id}/dispute:
     get:
       operationId: getChargeDispute
+      summary: Retrieve a charge's dispute
       description: As `/v1/disputes/{id}`, for the charge's latest dispute.
+      x-permission: disputes:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - name: expand
@@ -138,7 +153,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateChargeDispute
+      summary: Update a charge's dispute
       description: As `/v1/disputes/{id}`, for the charge's latest dispute.
+      x-permission: disputes:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -166,7 +184,9 @@ paths:
   /v1/charges/{id}/dispute/close:
     post:
       operationId: closeChargeDispute
+      summary: Close a charge's dispute
       description: As `/v1/disputes/{id}/close`, for the charge's latest dispute.
+      x-permission: disputes:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -188,7 +208,9 @@ paths:
   /v1/customers/{id}/cards:
     get:
       operationId: listCustomerCards
-      description: The older address of `/v1/customers/{id}/sources`.
+      summary: List a customer's cards
+      description: An alias of `/v1/customers/{id}/sources`.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
@@ -201,7 +223,9 @@ paths:
   /v1/customers/{id}/bank_accounts:
     get:
       operationId: listCustomerBankAccounts
-      description: The older address of `/v1/customers/{id}/sources`.
+      summary: List a customer's bank accounts
+      description: An alias of `/v1/customers/{id}/sources`.
+      x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
@@ -214,7 +238,9 @@ paths:
   /v1/account/external_accounts:
     get:
       operationId: listOwnExternalAccounts
-      description: The older address of `/v1/accounts/{id}/external_accounts`.
+      summary: List your external accounts
+      description: An alias of `/v1/accounts/{id}/external_accounts`.
+      x-permission: account:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
@@ -226,7 +252,9 @@ paths:
   /v1/accounts/{id}/bank_accounts/{part}:
     get:
       operationId: getBankAccount
-      description: The older address of `/v1/accounts/{id}/external_accounts/{part}`.
+      summary: Retrieve a bank account
+      description: An alias of `/v1/accounts/{id}/external_accounts/{part}`.
+      x-permission: account:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
         - name: part

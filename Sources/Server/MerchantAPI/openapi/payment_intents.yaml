@@ -1,8 +1,13 @@
+tag: Payment intents
+
 paths:
   /v1/payment_intents/{id}/source_cancel:
     post:
       operationId: abandonPaymentChallenge
+      summary: Cancel a payment's 3-D Secure challenge
       description: Gives up the open challenge, if there is one.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
+      x-example: [client_secret=CLIENT_SECRET]
       security: [{publishable: []}]
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
@@ -22,6 +27,8 @@ paths:
   /v1/payment_intents:
     get:
       operationId: listPaymentIntents
+      summary: List payment intents
+      x-permission: payment_intents:read
       parameters:
         - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
         - $ref: "#/components/parameters/limit"
@@ -38,6 +45,11 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createPaymentIntent
+      summary: Create a payment intent
+      description: With `confirm`, it also takes the parameters of `/confirm`.
+      x-permission: payment_intents:write
+      x-manual: [docs/reference/api/payments.md#authorization-holds]
+      x-example: [amount=2000, currency=usd, payment_method=pm_card_visa, confirm=true]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -140,6 +152,8 @@ paths:
   /v1/payment_intents/{id}:
     get:
       operationId: getPaymentIntent
+      summary: Retrieve a payment intent
+      x-permission: payment_intents:read
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - {name: client_secret, in: query, schema: {type: string, minLength: 1}}
@@ -154,6 +168,11 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePaymentIntent
+      summary: Update a payment intent
+      description: >-
+        `description`, `metadata`, `receipt_email` and `shipping` can change at any time.
+      x-permission: payment_intents:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -204,6 +223,8 @@ paths:
   /v1/payment_intents/{id}/cancel:
     post:
       operationId: cancelPaymentIntent
+      summary: Cancel a payment intent
+      x-permission: payment_intents:write
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -229,6 +250,9 @@ paths:
   /v1/payment_intents/{id}/capture:
     post:
       operationId: capturePaymentIntent
+      summary: Capture a payment intent
+      x-permission: payment_intents:write
+      x-example: [amount_to_capture=1500]
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -261,6 +285,14 @@ paths:
   /v1/payment_intents/{id}/confirm:
     post:
       operationId: confirmPaymentIntent
+      summary: Confirm a payment intent
+      description: >-
+        `capture_method`, `receipt_email`, `setup_future_usage` and `shipping` work as in an update.
+      x-permission: payment_intents:write
+      x-manual:
+        - docs/reference/api/payment-methods.md#mandates
+        - docs/reference/api/fraud.md#payer-data
+      x-example: [payment_method=pm_card_visa]
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -320,6 +352,9 @@ paths:
   /v1/payment_intents/{id}/increment_authorization:
     post:
       operationId: incrementAuthorization
+      summary: Increment an authorization
+      x-permission: payment_intents:write
+      x-example: [amount=2500]
       parameters:
         - $ref: "#/components/parameters/paymentIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -348,6 +383,10 @@ paths:
   /v1/payment_intents/search:
     get:
       operationId: searchPaymentIntents
+      summary: Search payment intents
+      x-permission: payment_intents:read
+      x-manual: [docs/reference/api/search.md]
+      x-example: [query=amount>1000]
       parameters:
         - name: query
           in: query

@@ -1,7 +1,11 @@
+tag: Payment links
+
 paths:
   /v1/payment_links:
     get:
       operationId: listPaymentLinks
+      summary: List payment links
+      x-permission: payment_links:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
@@ -17,6 +21,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createPaymentLink
+      summary: Create a payment link
+      x-permission: payment_links:write
+      x-manual: [docs/reference/api/checkout.md#payment-links]
+      x-example: ["line_items[0][price]=PRICE_ID", "line_items[0][quantity]=1"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -46,6 +54,8 @@ paths:
   /v1/payment_links/{id}:
     get:
       operationId: getPaymentLink
+      summary: Retrieve a payment link
+      x-permission: payment_links:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
         - name: expand
@@ -59,6 +69,11 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePaymentLink
+      summary: Update a payment link
+      description: It also takes the fields of the page.
+      x-permission: payment_links:write
+      x-manual: [docs/reference/api/checkout.md#addresses-phone-and-custom-fields]
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -83,6 +98,8 @@ paths:
   /v1/payment_links/{id}/line_items:
     get:
       operationId: listPaymentLinkLineItems
+      summary: List a payment link's line items
+      x-permission: payment_links:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
         - $ref: "#/components/parameters/limit"

@@ -1,8 +1,12 @@
+tag: Method configurations
+
 paths:
   /v1/payment_method_configurations:
     get:
       operationId: listPaymentMethodConfigurations
-      description: The one configuration of the key's mode.
+      summary: List payment method configurations
+      description: Each mode has one configuration.
+      x-permission: account:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {type: string}}
@@ -15,6 +19,8 @@ paths:
   /v1/payment_method_configurations/{id}:
     get:
       operationId: getPaymentMethodConfiguration
+      summary: Retrieve a payment method configuration
+      x-permission: account:read
       parameters:
         - name: id
           in: path
@@ -26,7 +32,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePaymentMethodConfiguration
+      summary: Update a payment method configuration
       description: Switches methods on and off. Cards are always on.
+      x-permission: account:write
+      x-manual: [docs/reference/api/console.md#payment-methods]
       parameters:
         - name: id
           in: path

@@ -1,7 +1,12 @@
+tag: Payment methods
+
 paths:
   /v1/payment_methods:
     get:
       operationId: listPaymentMethods
+      summary: List payment methods
+      x-permission: payment_methods:read
+      x-example: [customer=CUSTOMER_ID]
       parameters:
         - name: customer
           in: query
@@ -22,6 +27,16 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createPaymentMethod
+      summary: Create a payment method
+      description: The parameters under `card` are for `type=card`.
+      x-permission: payment_methods:write
+      x-manual: [docs/reference/api/payment-methods.md#parameters]
+      x-example:
+        - type=card
+        - card[number]=4242424242424242
+        - card[exp_month]=12
+        - card[exp_year]=2040
+        - card[cvc]=123
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -60,6 +75,9 @@ paths:
   /v1/payment_methods/{id}:
     get:
       operationId: getPaymentMethod
+      summary: Retrieve a payment method
+      x-permission: payment_methods:read
+      x-manual: [docs/reference/api/requests.md#object-ids]
       parameters:
         - name: id
           in: path
@@ -80,6 +98,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePaymentMethod
+      summary: Update a payment method
+      description: Works only while the payment method has a customer.
+      x-permission: payment_methods:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/paymentMethodId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -121,6 +143,9 @@ paths:
   /v1/payment_methods/{id}/attach:
     post:
       operationId: attachPaymentMethod
+      summary: Attach a payment method
+      x-permission: payment_methods:write
+      x-example: [customer=CUSTOMER_ID]
       parameters:
         - name: id
           in: path
@@ -149,6 +174,8 @@ paths:
   /v1/payment_methods/{id}/detach:
     post:
       operationId: detachPaymentMethod
+      summary: Detach a payment method
+      x-permission: payment_methods:write
       parameters:
         - $ref: "#/components/parameters/paymentMethodId"
         - $ref: "#/components/parameters/Idempotency-Key"

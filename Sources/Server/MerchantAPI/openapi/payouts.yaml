@@ -1,7 +1,11 @@
+tag: Payouts
+
 paths:
   /v1/payouts:
     get:
       operationId: listPayouts
+      summary: List payouts
+      x-permission: payouts:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - name: arrival_date
@@ -31,6 +35,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createPayout
+      summary: Create a payout
+      x-permission: payouts:write
+      x-manual: [docs/reference/money/payouts.md]
+      x-example: [amount=1000, currency=usd]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -61,6 +69,8 @@ paths:
   /v1/payouts/{id}:
     get:
       operationId: getPayout
+      summary: Retrieve a payout
+      x-permission: payouts:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PayoutId"}}
         - name: expand
@@ -74,6 +84,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePayout
+      summary: Update a payout
+      x-permission: payouts:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PayoutId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -98,6 +111,8 @@ paths:
   /v1/payouts/{id}/cancel:
     post:
       operationId: cancelPayout
+      summary: Cancel a payout
+      x-permission: payouts:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PayoutId"}}
         - $ref: "#/components/parameters/Idempotency-Key"

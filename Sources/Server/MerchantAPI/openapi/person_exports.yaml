@@ -1,7 +1,12 @@
+tag: Privacy exports
+
 paths:
   /v1/privacy/exports:
     post:
       operationId: createExport
+      summary: Export a person's data
+      x-permission: privacy:write
+      x-example: ["objects[customers][0]=CUSTOMER_ID"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -24,6 +29,8 @@ paths:
   /v1/privacy/exports/{id}:
     get:
       operationId: getExport
+      summary: Retrieve an export
+      x-permission: privacy:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -34,6 +41,8 @@ paths:
   /v1/privacy/exports/{id}/items:
     get:
       operationId: listExportItems
+      summary: List an export's items
+      x-permission: privacy:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/limit"

@@ -1,7 +1,13 @@
+tag: Prices
+
 paths:
   /v1/prices:
     get:
       operationId: listPrices
+      summary: List prices
+      description: >-
+        `active` is true by default. It takes up to 10 lookup keys.
+      x-permission: prices:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/PriceId"}}
@@ -26,6 +32,11 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createPrice
+      summary: Create a price
+      description: >-
+        Give `unit_amount` or `unit_amount_decimal`, and either `product` or `product_data`.
+      x-permission: prices:write
+      x-example: [currency=usd, unit_amount=2000, product=PRODUCT_ID]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -46,6 +57,9 @@ paths:
   /v1/prices/search:
     get:
       operationId: searchPrices
+      summary: Search prices
+      x-permission: prices:read
+      x-example: ["query=active:'true'"]
       parameters:
         - name: query
           in: query
@@ -66,6 +80,8 @@ paths:
   /v1/prices/{id}:
     get:
       operationId: getPrice
+      summary: Retrieve a price
+      x-permission: prices:read
       parameters:
         - name: id
           in: path
@@ -86,6 +102,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updatePrice
+      summary: Update a price
+      x-permission: prices:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PriceId"}}
         - $ref: "#/components/parameters/Idempotency-Key"

@@ -1,7 +1,11 @@
+tag: Products
+
 paths:
   /v1/products:
     get:
       operationId: listProducts
+      summary: List products
+      x-permission: products:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/ProductId"}}
@@ -26,6 +30,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createProduct
+      summary: Create a product
+      x-permission: products:write
+      x-manual: [docs/reference/api/products.md]
+      x-example: [name=Sunglasses]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -48,6 +56,9 @@ paths:
   /v1/products/search:
     get:
       operationId: searchProducts
+      summary: Search products
+      x-permission: products:read
+      x-example: ["query=active:'true'"]
       parameters:
         - name: query
           in: query
@@ -68,6 +79,8 @@ paths:
   /v1/products/{id}:
     get:
       operationId: getProduct
+      summary: Retrieve a product
+      x-permission: products:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ProductId"}}
         - name: expand
@@ -81,6 +94,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateProduct
+      summary: Update a product
+      x-permission: products:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ProductId"}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -101,7 +117,9 @@ paths:
         "409": {$ref: "#/components/responses/KeyInUse"}
     delete:
       operationId: deleteProduct
-      description: Only of a product without prices.
+      summary: Delete a product
+      description: Works only for a product that never had a price.
+      x-permission: products:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ProductId"}}
         - $ref: "#/components/parameters/Idempotency-Key"

@@ -1,8 +1,13 @@
+tag: Publishable keys
+
 paths:
   /v1/publishable_keys:
     get:
       operationId: listPublishableKeys
-      description: The valid ones of the key's mode, newest first. An extension of Sunny.
+      summary: List publishable keys
+      description: Lists the valid keys of the mode, newest first. Stripe has no such route.
+      x-permission: account:read
+      x-manual: [docs/reference/api/publishable-keys.md]
       responses:
         "200": {$ref: "#/components/responses/PublishableKeyList"}
         "403": {$ref: "#/components/responses/Forbidden"}

@@ -1,7 +1,11 @@
+tag: Redaction jobs
+
 paths:
   /v1/privacy/redaction_jobs:
     get:
       operationId: listRedactionJobs
+      summary: List redaction jobs
+      x-permission: privacy:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {type: string}}
@@ -22,6 +26,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createRedactionJob
+      summary: Create a redaction job
+      x-permission: privacy:write
+      x-manual: [docs/reference/security/privacy.md]
+      x-example: ["objects[customers][0]=CUSTOMER_ID"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -45,6 +53,8 @@ paths:
   /v1/privacy/redaction_jobs/{id}:
     get:
       operationId: getRedactionJob
+      summary: Retrieve a redaction job
+      x-permission: privacy:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -53,6 +63,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateRedactionJob
+      summary: Update a redaction job
+      x-permission: privacy:write
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -73,6 +85,8 @@ paths:
   /v1/privacy/redaction_jobs/{id}/validate:
     post:
       operationId: validateRedactionJob
+      summary: Validate a redaction job
+      x-permission: privacy:write
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -85,6 +99,8 @@ paths:
   /v1/privacy/redaction_jobs/{id}/run:
     post:
       operationId: runRedactionJob
+      summary: Run a redaction job
+      x-permission: privacy:write
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -97,6 +113,8 @@ paths:
   /v1/privacy/redaction_jobs/{id}/cancel:
     post:
       operationId: cancelRedactionJob
+      summary: Cancel a redaction job
+      x-permission: privacy:write
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -109,6 +127,8 @@ paths:
   /v1/privacy/redaction_jobs/{id}/validation_errors:
     get:
       operationId: listRedactionErrors
+      summary: List a redaction job's validation errors
+      x-permission: privacy:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/limit"

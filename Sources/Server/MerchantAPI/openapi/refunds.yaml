@@ -1,7 +1,12 @@
+tag: Refunds
+
 paths:
   /v1/refunds:
     get:
       operationId: listRefunds
+      summary: List refunds
+      description: Give at most one of `payment_intent` and `charge`.
+      x-permission: refunds:read
       parameters:
         - name: payment_intent
           in: query
@@ -27,6 +32,10 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createRefund
+      summary: Create a refund
+      description: Give either `payment_intent` or `charge`.
+      x-permission: refunds:write
+      x-example: [payment_intent=PAYMENT_INTENT_ID, amount=500]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -59,6 +68,8 @@ paths:
   /v1/refunds/{id}:
     get:
       operationId: getRefund
+      summary: Retrieve a refund
+      x-permission: refunds:read
       parameters:
         - $ref: "#/components/parameters/refundId"
         - name: expand
@@ -72,6 +83,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateRefund
+      summary: Update a refund
+      x-permission: refunds:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/refundId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -97,7 +111,9 @@ paths:
   /v1/refunds/{id}/cancel:
     post:
       operationId: cancelRefund
+      summary: Cancel a refund
       description: Works until the refund was sent to the acquirer.
+      x-permission: refunds:write
       parameters:
         - $ref: "#/components/parameters/refundId"
         - $ref: "#/components/parameters/Idempotency-Key"

@@ -1,7 +1,11 @@
+tag: Reports
+
 paths:
   /v1/reporting/report_runs:
     get:
       operationId: listReportRuns
+      summary: List report runs
+      x-permission: report_runs:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {type: string}}
@@ -17,6 +21,13 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: createReportRun
+      summary: Create a report run
+      x-permission: report_runs:write
+      x-manual: [docs/reference/api/reports.md]
+      x-example:
+        - report_type=balance.summary.1
+        - parameters[interval_start]=1767225600
+        - parameters[interval_end]=1769904000
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -39,6 +50,8 @@ paths:
   /v1/reporting/report_runs/{id}:
     get:
       operationId: getReportRun
+      summary: Retrieve a report run
+      x-permission: report_runs:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -49,6 +62,8 @@ paths:
   /v1/reporting/report_types:
     get:
       operationId: listReportTypes
+      summary: List report types
+      x-permission: report_runs:read
       responses:
         "200": {$ref: "#/components/responses/ReportTypeList"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -57,6 +72,8 @@ paths:
   /v1/reporting/report_types/{id}:
     get:
       operationId: getReportType
+      summary: Retrieve a report type
+      x-permission: report_runs:read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:

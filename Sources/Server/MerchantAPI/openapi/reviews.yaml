@@ -1,8 +1,13 @@
+tag: Reviews
+
 paths:
   /v1/reviews:
     get:
       operationId: listReviews
-      description: The open ones.
+      summary: List reviews
+      description: Lists the open reviews.
+      x-permission: radar:read
+      x-manual: [docs/reference/api/fraud.md#reviews]
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/ReviewId"}}
@@ -20,6 +25,8 @@ paths:
   /v1/reviews/{id}:
     get:
       operationId: getReview
+      summary: Retrieve a review
+      x-permission: radar:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ReviewId"}}
         - name: expand
@@ -35,7 +42,9 @@ paths:
   /v1/reviews/{id}/approve:
     post:
       operationId: approveReview
+      summary: Approve a review
       description: A review that is closed stays as it is.
+      x-permission: radar:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ReviewId"}}
         - $ref: "#/components/parameters/Idempotency-Key"

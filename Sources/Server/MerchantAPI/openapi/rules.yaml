@@ -1,12 +1,20 @@
+tag: Rules
+
 paths:
   /v1/radar/rules:
     get:
       operationId: listRules
+      summary: List rules
+      x-permission: radar:read
       responses:
         "200": {$ref: "#/components/responses/RuleList"}
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createRule
+      summary: Create a rule
+      x-permission: radar:write
+      x-manual: [docs/reference/api/fraud.md#rules]
+      x-example: ["rule=Block if :amount_in_usd: > 1000"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -28,7 +36,10 @@ paths:
   /v1/radar/rules/replace:
     post:
       operationId: replaceRules
+      summary: Replace all rules
       description: An empty text in the place of the array removes all rules.
+      x-permission: radar:write
+      x-example: ["rules[0]=Block if :amount_in_usd: > 1000"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -51,7 +62,10 @@ paths:
   /v1/radar/rules/test:
     post:
       operationId: testRule
-      description: Holds a rule against the charges of up to 1,000 payments, the newest first.
+      summary: Test a rule
+      description: Evaluates a rule on the charges of up to 1,000 payments, newest first.
+      x-permission: radar:write
+      x-example: ["rule=Block if :amount_in_usd: > 1000"]
       requestBody:
         required: true
         content:
@@ -71,6 +85,8 @@ paths:
   /v1/radar/rules/{id}:
     get:
       operationId: getRule
+      summary: Retrieve a rule
+      x-permission: radar:read
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/RuleId"}}
       responses:
@@ -79,6 +95,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     delete:
       operationId: deleteRule
+      summary: Delete a rule
+      x-permission: radar:write
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/RuleId"}}
       responses:

@@ -1,8 +1,13 @@
+tag: Setup intents
+
 paths:
   /v1/setup_intents/{id}/source_cancel:
     post:
       operationId: abandonSetupChallenge
+      summary: Cancel a setup's 3-D Secure challenge
       description: Gives up the open challenge, if there is one.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
+      x-example: [client_secret=CLIENT_SECRET]
       security: [{publishable: []}]
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
@@ -22,6 +27,8 @@ paths:
   /v1/setup_intents:
     get:
       operationId: listSetupIntents
+      summary: List setup intents
+      x-permission: setup_intents:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SetupIntentId"}}
@@ -37,6 +44,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createSetupIntent
+      summary: Create a setup intent
+      description: With `confirm`, it also takes the parameters of `/confirm`.
+      x-permission: setup_intents:write
+      x-example: [customer=CUSTOMER_ID, payment_method=pm_card_visa, confirm=true]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -90,6 +101,8 @@ paths:
   /v1/setup_intents/{id}:
     get:
       operationId: getSetupIntent
+      summary: Retrieve a setup intent
+      x-permission: setup_intents:read
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
         - {name: client_secret, in: query, schema: {type: string, minLength: 1}}
@@ -104,6 +117,11 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateSetupIntent
+      summary: Update a setup intent
+      description: >-
+        `description` and `metadata` can change at any time.
+      x-permission: setup_intents:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -145,6 +163,8 @@ paths:
   /v1/setup_intents/{id}/cancel:
     post:
       operationId: cancelSetupIntent
+      summary: Cancel a setup intent
+      x-permission: setup_intents:write
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -170,6 +190,9 @@ paths:
   /v1/setup_intents/{id}/confirm:
     post:
       operationId: confirmSetupIntent
+      summary: Confirm a setup intent
+      x-permission: setup_intents:write
+      x-example: [payment_method=pm_card_visa]
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
         - $ref: "#/components/parameters/Idempotency-Key"

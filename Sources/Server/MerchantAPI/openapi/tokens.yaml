@@ -1,8 +1,18 @@
+tag: Tokens
+
 paths:
   /v1/tokens:
     post:
       operationId: createToken
+      summary: Create a token
       description: Creates a payment method; `tok_` in the place of `pm_` makes its token's id.
+      x-permission: tokens:write
+      x-manual: [docs/reference/api/payments.md#charges-and-tokens-legacy-api]
+      x-example:
+        - card[number]=4242424242424242
+        - card[exp_month]=12
+        - card[exp_year]=2040
+        - card[cvc]=123
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -27,6 +37,8 @@ paths:
   /v1/tokens/{id}:
     get:
       operationId: getToken
+      summary: Retrieve a token
+      x-permission: tokens:read
       parameters:
         - name: id
           in: path

@@ -1,7 +1,11 @@
+tag: Value lists
+
 paths:
   /v1/radar/value_lists:
     get:
       operationId: listValueLists
+      summary: List value lists
+      x-permission: radar:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - name: starting_after
@@ -18,6 +22,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createValueList
+      summary: Create a value list
+      x-permission: radar:write
+      x-manual: [docs/reference/api/fraud.md#value-lists]
+      x-example: [alias=blocked_emails, name=Blocked, item_type=email]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -43,6 +51,8 @@ paths:
   /v1/radar/value_lists/{id}:
     get:
       operationId: getValueList
+      summary: Retrieve a value list
+      x-permission: radar:read
       parameters:
         - name: id
           in: path
@@ -54,6 +64,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateValueList
+      summary: Update a value list
+      x-permission: radar:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - name: id
           in: path
@@ -79,6 +92,8 @@ paths:
         "409": {$ref: "#/components/responses/KeyInUse"}
     delete:
       operationId: deleteValueList
+      summary: Delete a value list
+      x-permission: radar:write
       parameters:
         - name: id
           in: path
@@ -93,6 +108,9 @@ paths:
   /v1/radar/value_list_items:
     get:
       operationId: listValueListItems
+      summary: List value list items
+      x-permission: radar:read
+      x-example: [value_list=VALUE_LIST_ID]
       parameters:
         - $ref: "#/components/parameters/limit"
         - name: starting_after
@@ -112,6 +130,9 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createValueListItem
+      summary: Create a value list item
+      x-permission: radar:write
+      x-example: [value_list=VALUE_LIST_ID, value=eve@example.com]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -138,6 +159,8 @@ paths:
   /v1/radar/value_list_items/{id}:
     get:
       operationId: getValueListItem
+      summary: Retrieve a value list item
+      x-permission: radar:read
       parameters:
         - name: id
           in: path
@@ -149,6 +172,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     delete:
       operationId: deleteValueListItem
+      summary: Delete a value list item
+      x-permission: radar:write
       parameters:
         - name: id
           in: path

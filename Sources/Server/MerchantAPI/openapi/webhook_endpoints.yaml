@@ -1,7 +1,11 @@
+tag: Webhook endpoints
+
 paths:
   /v1/webhook_endpoints:
     get:
       operationId: listWebhookEndpoints
+      summary: List webhook endpoints
+      x-permission: webhook_endpoints:read
       parameters:
         - $ref: "#/components/parameters/limit"
         - name: starting_after
@@ -14,6 +18,10 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
     post:
       operationId: createWebhookEndpoint
+      summary: Create a webhook endpoint
+      x-permission: webhook_endpoints:write
+      x-manual: [docs/reference/api/events.md#webhooks]
+      x-example: [url=https://shop.example/webhooks, "enabled_events[0]=payment_intent.succeeded"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
@@ -42,6 +50,8 @@ paths:
   /v1/webhook_endpoints/{id}:
     get:
       operationId: getWebhookEndpoint
+      summary: Retrieve a webhook endpoint
+      x-permission: webhook_endpoints:read
       parameters:
         - $ref: "#/components/parameters/webhookEndpointId"
       responses:
@@ -50,6 +60,9 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: updateWebhookEndpoint
+      summary: Update a webhook endpoint
+      x-permission: webhook_endpoints:write
+      x-example: ["metadata[order]=6735"]
       parameters:
         - $ref: "#/components/parameters/webhookEndpointId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -76,6 +89,8 @@ paths:
         "409": {$ref: "#/components/responses/KeyInUse"}
     delete:
       operationId: deleteWebhookEndpoint
+      summary: Delete a webhook endpoint
+      x-permission: webhook_endpoints:write
       parameters:
         - $ref: "#/components/parameters/webhookEndpointId"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -88,6 +103,10 @@ paths:
   /v1/webhook_endpoints/{id}/roll_secret:
     post:
       operationId: rollWebhookSecret
+      summary: Roll a webhook endpoint's secret
+      description: >-
+        `expires_in` is 0 to 86400 seconds, and a day by default.
+      x-permission: webhook_endpoints:write
       parameters:
         - $ref: "#/components/parameters/webhookEndpointId"
         - $ref: "#/components/parameters/Idempotency-Key"

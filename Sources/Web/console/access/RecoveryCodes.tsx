@@ -1,5 +1,4 @@
-import { Button } from "../../design";
-import { CopyButton } from "../parts/Copy";
+import { Button, CopyButton } from "../../design";
 import { download } from "../parts/download";
 import { Account } from "./session";
 

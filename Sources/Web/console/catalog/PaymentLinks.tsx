@@ -1,11 +1,10 @@
-import { Card, Column, Empty, Page, Table, formatAmount } from "../../design";
+import { Card, Column, CopyButton, Empty, Page, Table, formatAmount } from "../../design";
 import { useCan } from "../access/session";
 import { at } from "../addresses";
 import { post } from "../api/client";
 import { byId } from "../api/objects";
 import type { LineItemList, PaymentLink } from "../api/openapi";
 import { Action } from "../parts/Action";
-import { CopyButton } from "../parts/Copy";
 import { MadeBy, useMakers } from "../parts/Maker";
 import { Paged, usePaged } from "../parts/Paged";
 import { Status } from "../parts/values";

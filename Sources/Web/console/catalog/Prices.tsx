@@ -1,10 +1,10 @@
-import { Badge, Card, Check, Column, Field, Table } from "../../design";
+import { Badge, Card, Check, Column, CopyButton, Field, Table } from "../../design";
 import { useCan } from "../access/session";
 import { post } from "../api/client";
 import { byId } from "../api/objects";
 import type { PaymentLink, Price, Product } from "../api/openapi";
 import { Action } from "../parts/Action";
-import { CopyButton, CopyableId } from "../parts/Copy";
+import { CopyableId } from "../parts/Copy";
 import { Entries } from "../parts/forms";
 import { Paged, usePaged } from "../parts/Paged";
 import { quoted } from "../payments/readings";

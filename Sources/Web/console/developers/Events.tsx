@@ -1,5 +1,7 @@
 import { ReactNode } from "react";
-import { Card, Column, Empty, Facts, Loaded, Page, Segments, Select, Table } from "../../design";
+import {
+  Card, Column, CopyButton, Empty, Facts, Loaded, Page, Segments, Select, Table,
+} from "../../design";
 import { Time } from "../../design";
 import { useCan } from "../access/session";
 import { at } from "../addresses";
@@ -8,7 +10,7 @@ import { Endpoint, List, MerchantEvent, byId } from "../api/objects";
 import { useGet } from "../api/useGet";
 import { CustomerName } from "../customers/CustomerName";
 import { Action } from "../parts/Action";
-import { CopyButton, CopyableId } from "../parts/Copy";
+import { CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
 import { Entries } from "../parts/forms";
 import { Paged, useFilter, usePaged } from "../parts/Paged";

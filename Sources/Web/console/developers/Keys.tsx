@@ -1,11 +1,13 @@
-import { Badge, Card, Column, Empty, Field, Loaded, Notice, Page, Table } from "../../design";
+import {
+  Badge, Card, Column, CopyButton, Empty, Field, Loaded, Notice, Page, Table,
+} from "../../design";
 import { Time, formatName } from "../../design";
 import { currentMode } from "../addresses";
 import { post, remove } from "../api/client";
 import { List, byId } from "../api/objects";
 import { useGet } from "../api/useGet";
 import { Action } from "../parts/Action";
-import { CopyButton, Secret } from "../parts/Copy";
+import { Secret } from "../parts/Copy";
 import { Entries } from "../parts/forms";
 import { Made, MadeBy } from "../parts/Maker";
 import { Status } from "../parts/values";
