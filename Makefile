@@ -49,7 +49,7 @@ BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-de
   libexpat1-dev zlib1g-dev libmimalloc-dev libtcmalloc-minimal4 esbuild node-react node-react-dom \
   node-qrcode-generator python3-yaml libmodsecurity-dev modsecurity-crs libmaxminddb-dev
 TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript gcc libc6-dev iproute2 curl
-LONG_PACKAGES := spin debootstrap nftables gdb prometheus buildah haproxy jq \
+LONG_PACKAGES := spin debootstrap nftables gdb prometheus buildah haproxy jq socat faketime \
   libcbor0.8 libconfig9 libhoel1.4 libiddawc1.1 libldap-2.5-0 liboath0
 # Servers that tests run with the libraries above. They are only unpacked: their install scripts
 # would start services, and register with CrowdSec's central service.
