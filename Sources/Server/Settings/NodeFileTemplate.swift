@@ -3,7 +3,7 @@ public import Environment
 import Primitives
 import Topology
 
-/// Writes the file of a node, with an explanation of every key: for `sunny cluster init` and the
+/// Writes the file of a node, with an explanation of its keys: for `sunny cluster init` and the
 /// demo.
 public struct NodeFileTemplate: Sendable {
     public struct Link: Sendable {

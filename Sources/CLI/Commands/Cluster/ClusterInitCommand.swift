@@ -233,8 +233,8 @@ struct ClusterInitCommand: ParsableCommand {
         let vaultStep = draft.usesHSM ? hsmStep : " and the key of the cards."
         let shop = merchant.map { "Secret key of the first shop, shown this once: \($0.apiKey)" }
         return """
-            1. Look through \(draft.path); it explains every key. What is the
-               same on every node has to stay so.
+            1. Look through \(draft.path); docs/reference/configuration.md explains every key.
+               Settings that are the same on every node have to stay so.
             2. Copy each folder, such as \(folder)/\(first), to its node's machine, for its owner
                only: it holds the node's key\(vaultStep)
             3. Start each node there:      sunny node --config \(first)/node.yaml
