@@ -158,6 +158,8 @@ def test_manual_and_completions_are_there(machine: Machine) -> None:
     assert "--config" in completions and "--backend" in completions
     assert "CHAOS RUN" in machine.run("zcat", "/usr/share/man/man1/sunny-chaos.1.gz")
     assert (share / "sunny/monitoring/alerts.yaml").exists()
+    for page in ("docs/README.md", "CHANGELOG.md", "ClusterConfigs/single.yaml"):
+        assert (share / "doc/sunny" / page).is_file()
     for bill in ("materials", "ciphers"):
         assert json.loads((share / f"sunny/{bill}.cdx.json").read_text())["components"]
 
@@ -235,6 +237,7 @@ def test_a_pod_of_the_image_starts_read_only_and_without_root(
     output(ROOT / "Packaging/image", binary(), "sunny", machine.root)
     image = json.loads(output("buildah", "inspect", "--type=image", "sunny"))["OCIv1"]["config"]
     root = Path(output("buildah", "mount", output("buildah", "from", "--pull-never", "sunny")))
+    assert (root / "usr/share/doc/sunny/docs/README.md").is_file()
     secret, stateful = (
         next(it for it in manifests if it["kind"] == kind) for kind in ("Secret", "StatefulSet")
     )
