@@ -112,38 +112,6 @@ enum Checks {
         }
     }
 
-    static func links(_ file: SourceFile, exists: (String) -> Bool) -> [String] {
-        guard file.has(".md") else { return [] }
-        let folder = file.path.split(separator: "/").dropLast().map(String.init)
-        var isFenced = false
-        return file.lines.enumerated().flatMap { index, line in
-            if line.hasPrefix("```") { isFenced.toggle() }
-            guard !isFenced else { return [String]() }
-            return line.matches(of: /\]\(([^)\s]+)[^)]*\)/).compactMap { match in
-                let target = match.1.prefix { $0 != "#" }
-                guard !target.isEmpty, !target.contains("://"), !target.hasPrefix("mailto:") else {
-                    return nil
-                }
-                let path = resolve(String(target), in: folder)
-                return path.map(exists) == true
-                    ? nil : "\(file.path):\(index + 1): no \(target)"
-            }
-        }
-    }
-
-    /// A relative path from the root; nil when it leads out of the repository.
-    private static func resolve(_ target: String, in folder: [String]) -> String? {
-        var parts = target.hasPrefix("/") ? [] : folder
-        for part in target.split(separator: "/") where part != "." {
-            guard part == ".." else {
-                parts.append(String(part))
-                continue
-            }
-            guard parts.popLast() != nil else { return nil }
-        }
-        return parts.joined(separator: "/")
-    }
-
     /// Names of unfinished work and of places outside the repository. They are put together here,
     /// so that this file does not hold them.
     static func forbiddenNames(_ file: SourceFile) -> [String] {

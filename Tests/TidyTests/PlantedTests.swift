@@ -158,14 +158,59 @@ struct PlantedTests {
     func links() {
         let existing: Set<String> = ["README.md", "docs/a.md", "docs"]
         let text = """
-            [a](a.md) [up](../README.md#top) [root](/docs) [web](https://example.org) [here](#x)
+            [a](a.md) [up](../README.md) [root](/docs) [web](https://example.org)
             [gone](b.md) and [out](../../README.md "title")
-            ```
-            [code](c.md)
-            ```
+              ```
+              [code](c.md)
+              ```
             """
-        let found = Checks.links(file(text, at: "docs/x.md"), exists: existing.contains)
+        let found = Manual([file(text, at: "docs/x.md")]).brokenLinks(exists: existing.contains)
         #expect(found == ["docs/x.md:2: no b.md", "docs/x.md:2: no ../../README.md"])
+    }
+
+    @Test("of a link to a heading that is not there")
+    func anchors() {
+        let page = "# Top\n## The `mac_key`, and [3-D](x.md)\n## Top\n```\n# Comment\n```"
+        let text = """
+            # Own
+            [a](#own) [b](x.md#top) [c](x.md#top-1) [d](x.md#the-mac_key-and-3-d)
+            [e](#top) [f](x.md#top-2) [g](x.md#comment)
+            """
+        let manual = Manual([file(page, at: "docs/x.md"), file(text, at: "docs/y.md")])
+        let missing = ["#top", "x.md#top-2", "x.md#comment"]
+        #expect(manual.brokenLinks { _ in true } == missing.map { "docs/y.md:3: no \($0)" })
+    }
+
+    @Test("of a message that names no page of the manual")
+    func paths() {
+        let manual = Manual([file("# Top", at: "docs/a/b.md")])
+        let text = """
+            remedy: "read docs/a/b.md, or docs/a/b.md#top." // https://example.org/docs/c.md
+            remedy: "read docs/b.md" // or `/usr/share/doc/sunny/docs/a/b.md#end`
+            """
+        let missing = ["docs/b.md", "docs/a/b.md#end"]
+        #expect(manual.brokenPaths(in: file(text, at: "x")) == missing.map { "x:2: no \($0)" })
+    }
+
+    @Test("of a page that no index lists")
+    func unlistedPages() {
+        let manual = Manual([
+            file("[a](a/) [b](b.md)", at: "docs/README.md"),
+            file("[up](../README.md) [one](one.md#top)", at: "docs/a/README.md"),
+            file("[only a page links to it](two.md)", at: "docs/a/one.md"),
+            file("", at: "docs/a/two.md"), file("", at: "docs/b.md"),
+            file("", at: "docs/c/README.md"), file("", at: "CHANGELOG.md"),
+        ])
+        #expect(manual.unlistedPages() == ["docs/a/two.md", "docs/c/README.md"])
+    }
+
+    @Test("of a word in any guide, and in no other page")
+    func guideWords() {
+        let parts = [
+            "start", "integrate", "operate", "connect", "comply", "reference", "internals",
+        ]
+        let files = parts.map { file("one  two\n\t| three\n", at: "docs/\($0)/a.md") }
+        #expect(Manual.wordCount(ofGuidesIn: files) == 20)
     }
 
     @Test("of a forbidden name, in any case")

@@ -103,9 +103,19 @@ struct TidyTests {
         #expect(files.flatMap { ReaderChecks.textReaders($0) + ReaderChecks.dateParsers($0) } == [])
     }
 
-    @Test("relative links in Markdown lead somewhere")
+    @Test("links and paths lead to the manual's pages and headings, and an index lists each page")
     func links() {
-        #expect(files.flatMap { Checks.links($0, exists: repository.exists) } == [])
+        let manual = Manual(files)
+        #expect(manual.brokenLinks(exists: repository.exists) == [])
+        // The planted paths are wrong on purpose.
+        let naming = files.filter { !$0.path.hasPrefix("Tests/TidyTests/") }
+        #expect(naming.flatMap { manual.brokenPaths(in: $0) } == [])
+        #expect(manual.unlistedPages() == [])
+    }
+
+    @Test("the guides have at most 35,000 words")
+    func guides() {
+        #expect((10_000...35_000).contains(Manual.wordCount(ofGuidesIn: files)))
     }
 
     @Test("no name of unfinished work or of a place outside the repository")
