@@ -141,6 +141,11 @@ web: build-packages ## Bundle the scripts and styles of the pages, for the progr
 build: web $(BUILD_INFO) ## Build the optimized programs.
 	$(SWIFT_BUILD) $(SWIFT_FLAGS)
 
+.PHONY: docs
+docs: build-packages $(if $(SUNNY_BIN),,web $(BUILD_INFO)) ## Write the generated references; SUNNY_BIN saves the build.
+	$(if $(SUNNY_BIN),,$(SWIFT_BUILD) $(QUICK_FLAGS))
+	/usr/bin/python3 Packaging/references/write.py "$(or $(SUNNY_BIN),$(QUICK)/sunny)"
+
 PREFIX ?= /usr/local
 DESTDIR ?=
 

@@ -117,6 +117,7 @@ def test_script_and_frames_come_from_the_edge_itself(cluster: EdgeCluster) -> No
     assert edge.counts(CALLS) == before
     assert ask(cluster, edge, "/assets/fields.js?v=another").status == 200
     assert edge.counts(CALLS) != before
+    assert ask(cluster, edge, "/docs").body == cluster.get("/docs").body
 
 
 @pytest.mark.long

@@ -111,13 +111,6 @@ function parametersOf(operation: Operation): Member[] {
 
 export const addressOf = (tag: string): string => `/docs/${tag.toLowerCase().replace(/ /g, "_")}`;
 
-/** Creating comes first and searching last, whatever the order of the description. */
-function rankOf({ method, path, operation }: Route): number {
-  if (path.endsWith("/search")) return 9;
-  return operation.operationId.startsWith("create") && method === "POST" && !path.includes("{")
-    ? 0 : path.split("/").length;
-}
-
 export const routes: Route[] = Object.entries(description.paths).flatMap(([path, item]) =>
   Object.entries(item).filter(([key]) => key !== "parameters").map(([method, operation]) => ({
     method: method.toUpperCase(),
@@ -125,7 +118,7 @@ export const routes: Route[] = Object.entries(description.paths).flatMap(([path,
     operation,
     parameters: parametersOf(operation),
     address: `${addressOf(operation.tags[0] ?? "")}#${operation.operationId}`,
-  }))).sort((one, other) => rankOf(one) - rankOf(other));
+  })));
 
 /** The routes that have every word in their title, address or parameters; titles first. */
 export function search(text: string): Route[] {

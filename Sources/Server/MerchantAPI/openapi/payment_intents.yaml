@@ -1,29 +1,6 @@
 tag: Payment intents
 
 paths:
-  /v1/payment_intents/{id}/source_cancel:
-    post:
-      operationId: abandonPaymentChallenge
-      summary: Cancel a payment's 3-D Secure challenge
-      description: Gives up the open challenge, if there is one.
-      x-manual: [docs/reference/api/publishable-keys.md#routes]
-      x-example: [client_secret=CLIENT_SECRET]
-      security: [{publishable: []}]
-      parameters:
-        - $ref: "#/components/parameters/paymentIntentId"
-      requestBody:
-        required: true
-        content:
-          application/x-www-form-urlencoded:
-            schema:
-              type: object
-              required: [client_secret]
-              properties:
-                client_secret: {type: string}
-      responses:
-        "200": {$ref: "#/components/responses/PublicIntent"}
-        "404": {$ref: "#/components/responses/NotFound"}
-
   /v1/payment_intents:
     get:
       operationId: listPaymentIntents
@@ -405,6 +382,29 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/PaymentIntentSearchResult"}
         "403": {$ref: "#/components/responses/Forbidden"}
+
+  /v1/payment_intents/{id}/source_cancel:
+    post:
+      operationId: abandonPaymentChallenge
+      summary: Cancel a payment's 3-D Secure challenge
+      description: Does nothing if no challenge is open.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
+      x-example: [client_secret=CLIENT_SECRET]
+      security: [{publishable: []}]
+      parameters:
+        - $ref: "#/components/parameters/paymentIntentId"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              required: [client_secret]
+              properties:
+                client_secret: {type: string}
+      responses:
+        "200": {$ref: "#/components/responses/PublicIntent"}
+        "404": {$ref: "#/components/responses/NotFound"}
 
 components:
   parameters:

@@ -33,7 +33,9 @@ paths:
     post:
       operationId: updatePaymentMethodConfiguration
       summary: Update a payment method configuration
-      description: Switches methods on and off. Cards are always on.
+      description: >-
+        `TYPE[display_preference][preference]` switches a method on or off. Cards are always on.
+      x-example: ["pix[display_preference][preference]=on"]
       x-permission: account:write
       x-manual: [docs/reference/api/console.md#payment-methods]
       parameters:

@@ -1,29 +1,6 @@
 tag: Setup intents
 
 paths:
-  /v1/setup_intents/{id}/source_cancel:
-    post:
-      operationId: abandonSetupChallenge
-      summary: Cancel a setup's 3-D Secure challenge
-      description: Gives up the open challenge, if there is one.
-      x-manual: [docs/reference/api/publishable-keys.md#routes]
-      x-example: [client_secret=CLIENT_SECRET]
-      security: [{publishable: []}]
-      parameters:
-        - $ref: "#/components/parameters/setupIntentId"
-      requestBody:
-        required: true
-        content:
-          application/x-www-form-urlencoded:
-            schema:
-              type: object
-              required: [client_secret]
-              properties:
-                client_secret: {type: string}
-      responses:
-        "200": {$ref: "#/components/responses/PublicIntent"}
-        "404": {$ref: "#/components/responses/NotFound"}
-
   /v1/setup_intents:
     get:
       operationId: listSetupIntents
@@ -226,6 +203,29 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/KeyInUse"}
         "421": {$ref: "#/components/responses/Misdirected"}
+
+  /v1/setup_intents/{id}/source_cancel:
+    post:
+      operationId: abandonSetupChallenge
+      summary: Cancel a setup's 3-D Secure challenge
+      description: Does nothing if no challenge is open.
+      x-manual: [docs/reference/api/publishable-keys.md#routes]
+      x-example: [client_secret=CLIENT_SECRET]
+      security: [{publishable: []}]
+      parameters:
+        - $ref: "#/components/parameters/setupIntentId"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              required: [client_secret]
+              properties:
+                client_secret: {type: string}
+      responses:
+        "200": {$ref: "#/components/responses/PublicIntent"}
+        "404": {$ref: "#/components/responses/NotFound"}
 
 components:
   parameters:
