@@ -44,7 +44,7 @@ def anchor(heading: str) -> str:
 
 
 def link(path: str, page: str) -> str:
-    """A link on `page` to a path such as docs/a.md#b, with the heading there as its text."""
+    """A link on `page` to a path from the root, with the heading there as its text."""
     file, _, part = path.partition("#")
     headings = re.findall(r"^#+ (.*)", (ROOT / file).read_text(encoding="utf-8"), re.MULTILINE)
     titles = [it for it in headings if not part or anchor(it) == part]

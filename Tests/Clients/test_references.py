@@ -181,7 +181,7 @@ def test_a_reader_finds_a_route_with_its_parameters_and_example(
         expect(route).to_contain_text(f'curl "{demo.base}/v1/refunds"')
         route.get_by_text("Returns Refund").click()
         expect(route).to_contain_text("destination_details")
-        route.get_by_text("Example response").click()
+        route.get_by_text("Example Refund").click()
         expect(route).to_contain_text('"object": "refund"')
         inspect(page, "docs-refunds")
 
@@ -203,7 +203,8 @@ def test_every_route_is_on_a_page_that_fits_a_phone(
         expect(page.get_by_role("heading", name="Page not found")).to_be_visible()
         for tag in document["tags"]:
             page.get_by_role("button", name="Menu").click()
-            page.get_by_role("navigation").get_by_role("link", name=tag["name"], exact=True).click()
+            page.get_by_role("navigation").get_by_role("link", name="Introduction").click()
+            page.get_by_role("main").get_by_role("link", name=tag["name"], exact=True).click()
             expect(page.get_by_role("heading", level=1)).to_have_text(tag["name"])
             shown += page.locator("main [id]").evaluate_all("all => all.map(it => it.id)")
             assert page.evaluate("document.documentElement.scrollWidth") <= 360, tag

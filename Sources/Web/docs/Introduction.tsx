@@ -1,5 +1,5 @@
-import { Card, Facts, Page } from "../design";
-import { contentOf, description, resolved, routes } from "./description";
+import { Card, Facts, Link, Page } from "../design";
+import { addressOf, contentOf, description, resolved, routes } from "./description";
 import { Fields, Fold, Text } from "./Members";
 import { Command } from "./Resource";
 
@@ -9,6 +9,14 @@ curl "${origin}/v1/balance" \\
 
 function header(name: string): [string, JSX.Element] {
   return [name, <Text text={description.components["parameters"]?.[name]?.description ?? ""} />];
+}
+
+function links(tags: string[]): JSX.Element {
+  return (
+    <span className="row resources">
+      {tags.map((tag) => <Link key={tag} to={addressOf(tag)}>{tag}</Link>)}
+    </span>
+  );
 }
 
 export function Introduction(): JSX.Element {
@@ -35,9 +43,13 @@ export function Introduction(): JSX.Element {
           <Command text={FIRST_CALL} />
         </div>
       </Card>
+      <Card title="Resources">
+        <Facts facts={description["x-tagGroups"].map(({ name, tags }) => [name, links(tags)])} />
+      </Card>
       <Card title="Requests">
         <div className="stack">
           {info.description.split("\n\n").map((text) => <p key={text}><Text text={text} /></p>)}
+          <h3>Headers</h3>
           <Facts facts={["Idempotency-Key", "Stripe-Version", "Stripe-Account"].map(header)} />
         </div>
       </Card>

@@ -50,11 +50,14 @@ export function Fold(props: { title: string; content: () => JSX.Element }): JSX.
 function Row({ member, isRequest }: { member: Member; isRequest: boolean }): JSX.Element {
   const forms = formsOf(member.schema);
   const inner = forms.flatMap((form) => (form.items ? formsOf(form.items) : [form]));
-  const text = [resolved(member.schema), ...forms].find((one) => one.description)?.description;
+  const nested = inner.filter((form) => membersOf(form).length > 0);
+  // Each of several objects has its description in its own fold.
+  const hasChoice = nested.length > 1;
+  const described = [resolved(member.schema), ...(hasChoice ? [] : forms)];
+  const text = described.find((one) => one.description)?.description;
   const values = inner.flatMap((form) => form.enum ?? ("const" in form ? [form.const] : []));
   const listed = <p><Text text={values.map((one) => `\`${String(one)}\``).join(", ")} /></p>;
   const facts = [typeOf(member.schema), ...forms.flatMap(boundsOf)];
-  const nested = inner.map(membersOf).filter((members) => members.length > 0);
   return (
     <li>
       <p>
@@ -66,11 +69,16 @@ function Row({ member, isRequest }: { member: Member; isRequest: boolean }): JSX
       {values.length > SHOWN_VALUES_MAX
         ? <Fold title={`${values.length} values`} content={() => listed} />
         : values.length > 0 && listed}
-      {nested.map((members, index) => (
+      {nested.map((form, index) => (
         <Fold
           key={index}
-          title={`${members.length} ${members.length === 1 ? "field" : "fields"}`}
-          content={() => <Members members={members} isRequest={isRequest} />}
+          title={hasChoice ? `Fields of form ${index + 1}` : "Fields"}
+          content={() => (
+            <>
+              {hasChoice && form.description && <p><Text text={form.description} /></p>}
+              <Members members={membersOf(form)} isRequest={isRequest} />
+            </>
+          )}
         />
       ))}
     </li>

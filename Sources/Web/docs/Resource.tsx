@@ -68,7 +68,7 @@ function RouteCard({ route }: { route: Route }): JSX.Element {
             )}
             {example !== undefined && (
               <Fold
-                title="Example response"
+                title={`Example ${returned}`}
                 content={() => <pre>{JSON.stringify(example, null, 2)}</pre>}
               />
             )}

@@ -3,7 +3,7 @@
  *
  *   AWS       awsdocs/aws-cloudhsm-user-guide at e9cbb77: pkcs11-mechanisms.md, pkcs11-pin.md
  *   YUBIHSM   Yubico/yubihsm-shell at 428bfdd: pkcs11/util_pkcs11.c, pkcs11/yubihsm_pkcs11.c
- *   GOOGLE    GoogleCloudPlatform/kms-integrations at 032d57b: kmsp11/docs/user_guide.md
+ *   GOOGLE    GoogleCloudPlatform/kms-integrations at 032d57b: the user guide of kmsp11
  *   LUNA      thalesdocs.com, Luna 7 SDK: "Key Attribute Defaults"; "CKM_AES_GCM" in FIPS mode
  *   NITROKEY  CardContact/sc-hsm-embedded at c875eca: src/pkcs11/token-sc-hsm.c
  *

@@ -4,18 +4,20 @@ info:
   title: Sunny merchant API
   version: 2026-10-28.endive
   description: |
-    A subset of Stripe's API. Bodies are form-encoded, with brackets for nested parameters:
-    `card[number]=4242424242424242&metadata[order]=6735&expand[]=customer`. Parameters that are not
-    listed here are rejected by name, unless they are Stripe's and ask for nothing, as
-    `reverse_transfer=false` does, or configure something that is off, as `invoice_prefix` does;
-    the manual's page "Parameters" lists those. An empty value clears a field that may be null.
-    Texts are UTF-8 without null characters, and no text but `card[number]` may have a card number.
-    The parameters of a GET may also come as a form in its body.
+    Sunny implements a subset of Stripe's API. Bodies are form-encoded, with brackets for nested
+    parameters: `metadata[order]=6735&expand[]=customer`. A GET may also have its parameters in its
+    body. An empty value clears a field that may be null. Texts are UTF-8 without null characters.
+    Only `card[number]` may contain a card number.
 
-    The `query` of a search has up to ten clauses, joined either by blanks or `AND`, or by `OR`, as
-    in `status:'succeeded' AND -metadata['order']:'6735'`. `:` is equal, whatever the case, and `~`
-    contains, with at least three characters. `=`, `>`, `>=`, `<` and `<=` compare numbers. `-`
-    negates a clause, and `:null` finds objects whose field is missing or empty.
+    Sunny rejects a parameter that is not listed here, and names it in the error. It ignores those
+    of Stripe that have no effect, such as `reverse_transfer=false` and `invoice_prefix`. The
+    manual's page "Parameters" lists them.
+
+    The `query` of a search has up to ten clauses, joined either by spaces or `AND`, or by `OR`:
+    `status:'succeeded' AND -metadata['order']:'6735'`. The operator `:` means equal, in any case.
+    The operator `~` means contains, and needs at least three characters. `=`, `>`, `>=`, `<` and
+    `<=` compare numbers. A leading `-` negates a clause, and `:null` finds a missing or empty
+    field.
 
 servers: [{url: /}]
 
@@ -86,18 +88,18 @@ components:
       name: Stripe-Version
       in: header
       description: |
-        Any version is accepted and echoed. This file describes the newest; the manual's page on
+        Any version is accepted and echoed. This is the newest one. The manual's page on
         API versions lists the differences of older ones.
       schema: {type: string, pattern: '^[ -~]{1,200}$', default: 2026-10-28.endive}
     Stripe-Account:
       name: Stripe-Account
       in: header
-      description: Only the account of the key.
+      description: If present, it must name the key's own account.
       schema: {$ref: "#/components/schemas/AccountId"}
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: Kept for 25 hours. The same request with it gets the same answer.
+      description: For 25 hours, a retry with the same key gets the first response.
       schema: {type: string, pattern: '^[ -~]{1,255}$'}
     Expect: {name: Expect, in: header, schema: {type: string, enum: [100-continue]}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 10}}
@@ -220,8 +222,8 @@ components:
 
     Expand:
       description: >-
-        Paths of members that are shown whole and not as ids, up to four levels deep, in lists below
-        `data`. Every path of Stripe's object is taken; a member that is null here stays null.
+        Fields to return as objects instead of ids, up to four levels deep. In a list, a path begins
+        with `data`. Every path of Stripe's object is accepted, and a null field stays null.
       type: array
       maxItems: 100
       items: {type: string, pattern: '^[a-z0-9_]+(\.[a-z0-9_]+){0,3}$'}
