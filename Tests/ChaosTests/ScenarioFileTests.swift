@@ -21,6 +21,21 @@ struct ScenarioFileTests {
         #expect(scenario.explanation.contains("the leader of the shop's shard"))
     }
 
+    @Test("with a restore is refused where a back-end would ignore a part of it")
+    func restores() throws {
+        func obstacle(_ load: String, _ steps: String, on backend: ChaosBackend) throws -> String {
+            let text = "load: {webhooks: false\(load)}\nsteps: [{fault: restore, at: 1s\(steps)}]\n"
+            return try read(head + text).obstacle(on: backend)?.reason ?? ""
+        }
+        #expect(try obstacle("", "", on: .proxy) == "")
+        #expect(try obstacle(", devices: 3", ", by: 5s", on: .simulated) == "")
+        #expect(try obstacle("", ", by: 5s", on: .proxy).contains("only in virtual time"))
+        #expect(try obstacle(", devices: 4", "", on: .simulated).contains("240 sales"))
+        #expect(try obstacle(", retries: 1", "", on: .simulated).contains("load.retries"))
+        let split = "}, {fault: split, at: 2s"
+        #expect(try obstacle("", split, on: .simulated).contains("split cannot join"))
+    }
+
     /// Steps or other lines, and what the refusal says with its place.
     @Test(
         "names the line and the remedy of a mistake",
@@ -136,6 +151,17 @@ struct ScenarioFileTests {
             (
                 "cluster: {nodes: [eu], acquirers: [adyen, adyen]}",
                 "one acquirer for cards, or stripe or adyen", "[stripe, adyen]"
+            ),
+            ("cluster: {nodes: [eu], acquirers: [pix]}", "one acquirer for cards", "stripe"),
+            (
+                "cluster: {nodes: [eu], acquirers: [adyen, sepa]}\n"
+                    + "steps:\n  - {fault: backup, at: 1s}",
+                "only the shops of a restore pay by sepa", "fault: restore"
+            ),
+            (
+                "cluster: {nodes: [eu, us, ap], acquirers: [adyen, pix]}\n"
+                    + "load: {webhooks: false, devices: 1}\nsteps:\n  - {fault: restore, at: 1s}",
+                "devices sell only by card", "load.devices"
             ),
             ("steps:\n  - {fault: reset, target: leader, when: noon}", "no leader or", ""),
             ("load: {mix: {replays: 100%}}\nsteps: []", "0% to 50%", ""),

@@ -3,6 +3,7 @@
 import json
 import re
 from pathlib import Path
+from typing import Any
 
 import pytest
 from support.chaos import SCENARIOS, broken, play
@@ -14,10 +15,32 @@ def test_every_scenario_passes_in_virtual_time() -> None:
     verdicts = play("--all")
     assert {verdict["scenario"]: broken(verdict) for verdict in verdicts if broken(verdict)} == {}
     names = {path.stem for path in SCENARIOS.glob("*.yaml")}
-    assert names - {verdict["scenario"] for verdict in verdicts} == {
-        "duplicated-packets",
-        "restored-from-backups",
-    }
+    assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
+
+
+def seen_in_restore(verdict: dict[str, Any]) -> set[str]:
+    assert broken(verdict) == []
+    return set(verdict["steps"][-1]["evidence"].split("seen: ")[1].split(", "))
+
+
+def test_a_restore_from_a_lagging_archive_names_its_doubles() -> None:
+    [verdict] = play("restored-from-a-lagging-archive")
+    assert seen_in_restore(verdict) >= {"deferred", "charge_adopted", "double_refunded"}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "link,case", [("pix", "link_pix"), ("paystack", "link_paystack"), ("sepa", "debit_recognized")]
+)
+def test_a_restore_is_played_at_links_without_cards(tmp_path: Path, link: str, case: str) -> None:
+    path = tmp_path / "mine.yaml"
+    path.write_text(
+        f"about: a\nexpect: b\ncluster: {{nodes: [eu, us, ap], acquirers: [stripe, {link}]}}\n"
+        "load: {duration: 12s, rate: 4/s, webhooks: false}\nrecovery: 2min\n"
+        "steps: [{fault: restore, at: 2s, by: 6s}]\n"
+    )
+    [verdict] = play(path)
+    assert case in seen_in_restore(verdict)
 
 
 @pytest.mark.long

@@ -13,7 +13,7 @@ import Testing
             seen.formUnion(verdict.counts.keys)
         }
         let paths =
-            ["iso8583", "stripe", "adyen", "pix", "paystack"].map { "link_\($0)" } + [
+            ["iso8583", "stripe", "adyen", "pix", "paystack", "sepa"].map { "link_\($0)" } + [
                 "restored_latest", "restored_earlier", "second_restore", "original_returned",
                 "leader_killed", "counterparts_dark", "charge_adopted", "double_refunded",
                 "paid_out",
