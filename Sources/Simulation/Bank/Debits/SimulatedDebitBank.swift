@@ -27,6 +27,8 @@ package struct SimulatedDebitBank: SimulatedProcessor {
 
     package static let account = "DE02120300000000202051"
     package static let creditorID = "DE98ZZZ09999999999"
+    /// Longer than a window of doubt. The test clock can skip years.
+    private static let skippedDayCountMax: Int64 = 14
     private static let style = MessageStyle(account: account)
 
     /// All that it has issued, the oldest first.
@@ -72,6 +74,12 @@ package struct SimulatedDebitBank: SimulatedProcessor {
     }
 
     package mutating func onTime(_ turn: inout ProcessorTurn) {
+        // A window of doubt needs the statements of the days that the test clock has skipped.
+        var skipped = max(day ?? turn.today, turn.today.advanced(by: -Self.skippedDayCountMax))
+        while skipped < turn.today.advanced(by: -1) {
+            state(on: skipped, turn)
+            skipped = skipped.advanced(by: 1)
+        }
         while let (place, outcome) = agenda.next(turn) {
             guard orders[place].state == .waiting else { continue }
             if outcome == .pays || outcome == .disputes { pay(place, &turn) }
