@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 from support.demo import Demo, run
-from support.made_cluster import MadeCluster
-from support.site import must, refused
+from support.made_cluster import free_ports
+from support.site import Site, SiteCluster, must, refused
 
 ROOT = Path(__file__).parents[2]
 Commands = dict[str, dict[str, Any]]
@@ -280,7 +280,7 @@ def test_the_manual_and_the_examples_use_only_the_visible_command_line(commands:
         ("help clustr", "no command 'clustr'. Did you mean 'cluster'?"),
         ("keys craete --help", "no command 'craete'. Did you mean 'create'?"),
         ("keys list --merchnt acct_1", "option '--merchnt'. Did you mean '--merchant'?"),
-        ("keys list -merchant acct_1", "option '-merchant'. Did you mean '--merchant'?"),
+        ("keys create acct_1 -mode live", "option '-mode'. Did you mean '--mode'?"),
         ("demo --detatch", "option '--detatch'. Did you mean '--detach'?"),
         ("payouts acct_1 --live", "option '--live'. Did you mean '--mode'?"),
         ("risk generate --period 30", "--period takes a duration with a unit"),
@@ -310,22 +310,16 @@ def test_a_merchants_command_holds_its_key_to_the_merchant_and_the_mode(demo: De
 
 
 @pytest.mark.long
-def test_a_default_mode_without_a_link_gets_a_warning(tmp_path: Path) -> None:
-    cluster = MadeCluster(tmp_path, "n-1@eu")
-    file = cluster.shop / "n-1/node.yaml"
-    text, count = re.subn(r"(?m)^( +mode:) test", r"\1 live", file.read_text())
-    assert count == 1
-    file.write_text(text)
-    cluster.start()
-    try:
-        at = ["--config", file]
-        made = run("merchants", "create", "--name", "Shop", *at, "-o", "json")
-        merchant = json.loads(made.stdout)["merchant"]["id"]
-        assert f"sunny keys create --merchant {merchant} --mode live" in made.stderr
-        create = ["keys", "create", "--merchant", merchant, *at]
-        assert "no link in test mode" in run(*create).stderr
-        for mode in ("test", "live"):
-            done = run(*create, "--mode", mode)
-            assert (done.returncode, done.stderr) == (0, "")
-    finally:
-        cluster.stop()
+def test_a_default_mode_without_a_link_gets_a_warning(site: Site) -> None:
+    link = {"name": "acquirer", "mode": "live", "address": f"127.0.0.1:{free_ports(1)[0]}"}
+    at = SiteCluster(site, links=[link], banks=None, merchants=[]).start().asked
+    made = run("merchants", "create", "--name", "Shop", *at, "-o", "json")
+    merchant = json.loads(made.stdout)["merchant"]["id"]
+    assert f"sunny keys create --merchant {merchant} --mode live" in made.stderr
+    create = ["keys", "create", "--merchant", merchant, *at]
+    assert "no link in test mode" in run(*create).stderr
+    for mode in ("test", "live"):
+        done = run(*create, "--mode", mode)
+        assert (done.returncode, done.stderr) == (0, "")
+    first = must("merchants", "create", "--name", "Live", "--mode", "live", *at)
+    assert first["secret_key"].startswith("sk_live_")
