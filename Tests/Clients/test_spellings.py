@@ -9,7 +9,6 @@ from typing import Any
 
 import pytest
 from support.demo import Demo, run
-from support.made_cluster import free_ports
 from support.site import Site, SiteCluster, must, refused
 
 ROOT = Path(__file__).parents[2]
@@ -311,7 +310,7 @@ def test_a_merchants_command_holds_its_key_to_the_merchant_and_the_mode(demo: De
 
 @pytest.mark.long
 def test_a_default_mode_without_a_link_gets_a_warning(site: Site) -> None:
-    link = {"name": "acquirer", "mode": "live", "address": f"127.0.0.1:{free_ports(1)[0]}"}
+    link = {"name": "acquirer", "mode": "live", "address": f"127.0.0.1:{site.port}"}
     at = SiteCluster(site, links=[link], banks=None, merchants=[]).start().asked
     made = run("merchants", "create", "--name", "Shop", *at, "-o", "json")
     merchant = json.loads(made.stdout)["merchant"]["id"]
