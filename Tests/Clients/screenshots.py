@@ -2,6 +2,7 @@
 
 import argparse
 import tempfile
+import time
 from pathlib import Path
 from typing import Any
 
@@ -17,9 +18,11 @@ from support.money import operate
 from support.operator_console import running_console
 from support.waiting import eventually
 
-WINDOW = {"width": 1280, "height": 800}
+WINDOW = {"width": 1280, "height": 860}
 # The repository keeps every version of a picture.
 BYTES_MAX = 150_000
+# Several polls of the map.
+TRAFFIC_SECONDS = 12
 
 # Buyer, cents, test card and goods; the oldest first.
 ORDERS = [
@@ -79,6 +82,18 @@ def show_checkout(page: Page, v1: Any) -> None:
     page.locator("#name").blur()
 
 
+def show_map(page: Page, address: str, v1: Any) -> None:
+    """The map measures the traffic between its polls, so the shop sells meanwhile."""
+    page.goto(address)
+    page.locator(".tile").first.wait_for()
+    sale = {"amount": 2650, "currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
+    end = time.monotonic() + TRAFFIC_SECONDS
+    while time.monotonic() < end:
+        v1.payment_intents.create(sale)
+        page.wait_for_timeout(100)
+    expect(page.get_by_role("main")).not_to_contain_text("not measured yet")
+
+
 def save(page: Page, path: Path) -> None:
     picture = page.screenshot(caret="initial")
     assert len(picture) < BYTES_MAX, f"{path.name} would have {len(picture)} bytes"
@@ -92,14 +107,17 @@ def photograph(demo: Demo, into: Path) -> None:
     made = operate(demo, "merchants", "create", "--name", "Juniper Tea")
     v1 = stripe.StripeClient(made["secret_key"], base_addresses={"api": demo.base}).v1
     sell(v1)
-    with running_browser() as browser, visitor(browser, viewport=WINDOW, locale="en-US") as page:
+    # Text without coloured edges compresses better.
+    with (
+        running_browser("--disable-lcd-text") as browser,
+        visitor(browser, viewport=WINDOW, locale="en-US") as page,
+    ):
         show_console(page, demo, made["merchant"]["id"])
         save(page, into / "console.png")
         show_checkout(page, v1)
         save(page, into / "checkout.png")
         with running_console("--dir", demo.folder) as console:
-            page.goto(console.invite())
-            page.locator(".tile").first.wait_for()
+            show_map(page, console.invite(), v1)
             save(page, into / "cluster.png")
 
 

@@ -170,6 +170,7 @@ def test_names_and_payouts_of_rows_are_only_the_merchants_own(own_demo: Demo) ->
     advance(own_demo, 2)
     payout = eventually(shop.payouts)[0].id
     shop.pay(700)
+    eventually(lambda: len(shop.transactions(type="charge")) == 2)
     unpaid, paid = (it.id for it in shop.transactions(type="charge"))
     names = f"/customer_names?ids[]={ada}&ids[]={gone}&ids[]=cus_"
     payouts = f"/transaction_payouts?ids[]=txn_&ids[]={unpaid}&ids[]={paid}"
