@@ -51,7 +51,7 @@ def test_a_rule_is_tried_enforced_and_explained(cluster: SiteCluster) -> None:
     told = text(cluster, "explain", refusal)
     assert all(part in told for part in (rule, address, "eu-3", "/openapi.yaml")), told
     assert refusal in text(cluster, "status")
-    assert "No node remembers" in text(cluster, "explain", refusal[:-12] + "a" * 12)
+    assert "No node has a record" in text(cluster, "explain", refusal[:-12] + "a" * 12)
 
     firewall(cluster, "mode", "report")
     assert visit(cluster, address).status == 200
@@ -78,11 +78,11 @@ def test_mistakes_are_named_and_no_secret_is_logged(cluster: SiteCluster) -> Non
         (["mode", "on"], "off, report and block"),
         (["lift", "1.2.3"], "no address"),
         (["addresses", "a&refusal=b"], "no address"),
-        (["explain", "fw_"], "no id of a refusal"),
+        (["explain", "fw_"], "not the id of a refusal"),
         (["rules", "enforce", "fwr_99"], "no such rule"),
         (["rules", "add", f"Block if :path: includes '{CARD}'"], "card number"),
         (["limits", "set", "address", 0], "from 1"),
-        (["decoys", "plant", "card", CARD, "--place=wiki"], "invents"),
+        (["decoys", "plant", "card", CARD, "--place=wiki"], "generates"),
         (["decoys", "plant", "path", "/v1/customers", "--place=wiki"], "unused path"),
     ]:
         assert error in vault.refusal("firewall", *words, *cluster.asked, code=64)

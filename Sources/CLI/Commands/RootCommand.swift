@@ -65,28 +65,28 @@ extension RootCommand {
         ]
         return CommandConfiguration(
             commandName: "sunny",
-            abstract: "A payment gateway.",
+            abstract: "Run and manage Sunny, a payment gateway.",
             discussion: """
                 EXAMPLE:
                   sunny demo
 
                 MANUAL:
-                  /usr/share/doc/sunny/docs/README.md; after make install, below /usr/local/share.
+                  /usr/share/doc/sunny/docs/README.md (under /usr/local/share after make install).
                   Messages name its pages as docs/…. Each node serves the API reference at /docs.
 
                 EXIT CODES:
-                  0   done
-                  1   done, and the result is bad: breaks, a damaged journal, a node that failed
+                  0   success
+                  1   the command ran and found a problem: breaks, a damaged journal, a failed node
                   64  the command line is wrong
-                  69  something that is needed is not there, or does not answer
+                  69  a required node, service or file is missing or does not respond
                   70  the node has halted: its last log line gives the reason
-                  75  not now: the same command may work later
+                  75  temporary failure: the same command may work later
                   78  the configuration or the data is wrong
 
                 ERRORS:
-                  on standard error: what, where, and what helps. With --output json as an object:
+                  Standard error gets the problem, its place and a remedy. With --output json:
                   {"error": {"exit_code": 64, "what": "…", "place": "…", "remedy": "…"}}
-                  place and remedy are left out where there are none.
+                  The fields place and remedy are optional.
                 """,
             version: "\(VersionReport())",
             groupedSubcommands: groups.map { CommandGroup(name: $0.name, subcommands: $0.commands) }

@@ -3,7 +3,8 @@ import CommandKit
 
 struct VersionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "version", abstract: "Print the version, the build and the formats.",
+        commandName: "version",
+        abstract: "Print the release, the build and the data format versions.",
         discussion: """
             EXAMPLE:
               sunny version

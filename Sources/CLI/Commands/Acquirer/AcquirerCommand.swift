@@ -22,14 +22,14 @@ struct AcquirerCommand: ParsableCommand {
               sunny acquirer --journal acquirer.sqlite --dialect iso1993 --mac-key-file mac.key
               sunny acquirer --kind stripe --journal stripe.sqlite --accounts accounts.json
 
-            Speaks ISO 8583 in any dialect, and keeps a journal of every movement of money in \
-            SQLite. Lines on its control port delay, lose, repeat or refuse answers; the line \
-            `help` lists them. Journal and control port have the types and response codes of \
-            1987 in every dialect.
+            The simulator speaks ISO 8583 in any dialect, and records every movement of money in a \
+            SQLite journal. Commands on its control port delay, drop, repeat or refuse responses; \
+            the command `help` lists them. In every dialect, the journal and the control port use \
+            the message types and response codes of ISO 8583:1987.
 
             The kind sepa is a bank that collects the debits in its --folder. The kinds stripe, \
-            adyen, pix and paystack serve these processors' APIs over HTTP. The file of their \
-            accounts is read again when it changes; only the first three keys are required:
+            adyen, pix and paystack serve these processors' APIs over HTTP. The simulator reloads \
+            the --accounts file when it changes. Only the first three keys are required:
 
               [{"name": "SimulatedShop", "api_key": "…", "notice_secret": "…",
                 "notice_urls": ["http://127.0.0.1:12111/notices/LINK"],
@@ -41,17 +41,17 @@ struct AcquirerCommand: ParsableCommand {
     var kind = "iso8583"
 
     @Option(
-        help: "The accounts of a processor. [default: one, whose keys are logged]",
+        help: "A JSON file with the processor's accounts. [default: one, whose keys are logged]",
         completion: .file())
     var accounts: String?
 
     @Flag(help: "Also journal every message of a processor, with its card data masked.")
     var recordTraffic = false
 
-    @Option(help: "Where gateways connect; port 0 lets the system choose.")
+    @Option(help: "The address to which gateways connect. Port 0 selects a free port.")
     var listen = "127.0.0.1:8583"
 
-    @Option(help: "Where the control port listens; port 0 lets the system choose.")
+    @Option(help: "The address of the control port. Port 0 selects a free port.")
     var control = "127.0.0.1:8584"
 
     @Option(help: "The journal, a SQLite file; created if missing.", completion: .file())
@@ -68,7 +68,7 @@ struct AcquirerCommand: ParsableCommand {
     @Option(help: SimulatedSettlement.help)
     var settlement: SimulatedSettlement?
 
-    @Option(help: "The host's name, and that of the link to it.")
+    @Option(help: "The simulated host's name, which is also the name of the link to it.")
     var id = "acquirer"
 
     @OptionGroup(title: "ISO 8583") var iso8583: ISO8583HostOptions
@@ -94,7 +94,7 @@ struct AcquirerCommand: ParsableCommand {
             throw ValidationError("--bank-folder needs --folder")
         }
         guard settlement == nil || folder != nil && kind == "iso8583" else {
-            throw ValidationError("--settlement needs --folder and iso8583")
+            throw ValidationError("--settlement needs --folder and --kind iso8583")
         }
         guard folder == nil || id.isToken else {
             throw ValidationError("--id takes letters, digits, - and _")
@@ -114,8 +114,8 @@ struct AcquirerCommand: ParsableCommand {
         let logger = supervision.logger(id)
         guard let lock = try FileLock(journal + ".lock") else {
             throw CommandFailure(
-                .tryAgain, "another process works with this journal", at: journal,
-                remedy: "end it first, or name another file")
+                .tryAgain, "another process is using this journal", at: journal,
+                remedy: "stop that process, or give --journal another file")
         }
         let kind = ProcessorKind(rawValue: kind)
         let process: any HostProcess =
@@ -174,14 +174,14 @@ extension CommandFailure {
 
     static func noThread(_ error: SystemError) -> CommandFailure {
         CommandFailure(
-            .unavailable, "the system gives no thread: \(error)",
+            .unavailable, "a thread cannot be started: \(error)",
             remedy: "look at the limits of this process (ulimit -a)")
     }
 
     static func cannotListen(_ error: any Error) -> CommandFailure {
         CommandFailure(
             .unavailable, "\(error)",
-            remedy: "name other addresses, or end the process that has these")
+            remedy: "change --listen or --control, or stop the process that uses the address")
     }
 }
 

@@ -11,10 +11,12 @@ struct AcquirerTLSOptions: ParsableArguments {
     @Option(help: "The host's certificate in PEM; links then need TLS.", completion: .file())
     var tlsCertificate: String?
 
-    @Option(help: "Its key.", completion: .file())
+    @Option(help: "The private key of that certificate, in PEM.", completion: .file())
     var tlsKey: String?
 
-    @Option(help: "The authorities of the links' certificates.", completion: .file())
+    @Option(
+        help: "The CA certificates that verify the links' client certificates.", completion: .file()
+    )
     var tlsClientAuthorities: String?
 
     var isSet: Bool { tlsCertificate != nil }
@@ -22,7 +24,7 @@ struct AcquirerTLSOptions: ParsableArguments {
     func validate() throws {
         guard (tlsKey != nil) == isSet, (tlsClientAuthorities != nil) == isSet else {
             throw ValidationError(
-                "--tls-certificate, --tls-key and --tls-client-authorities go together")
+                "--tls-certificate, --tls-key and --tls-client-authorities must be given together")
         }
     }
 

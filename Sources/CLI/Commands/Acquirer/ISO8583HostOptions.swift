@@ -16,7 +16,7 @@ struct ISO8583HostOptions: ParsableArguments {
                 + "[default: sunny]", valueName: "name|file"), completion: .file())
     var dialect: String?
 
-    @Option(help: "The key of the dialect's MAC, in hexadecimal.", completion: .file())
+    @Option(help: "A file with the dialect's MAC key, in hexadecimal.", completion: .file())
     var macKeyFile: String?
 
     @Option(
@@ -29,7 +29,8 @@ struct ISO8583HostOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             "The assigned terminals, such as T0000001..T0000004,T0000009. The host refuses "
-                + "others, and a STAN that one has used within a day.", valueName: "ids"))
+                + "other terminals, and a STAN that a terminal reuses within a day.",
+            valueName: "ids"))
     var terminals: String?
 
     @Flag(help: "Acknowledge and forget reversals of unknown originals, as some hosts do.")
@@ -79,7 +80,8 @@ struct ISO8583HostOptions: ParsableArguments {
                 remedy: "leave --mac-key-file out, or name another --dialect")
         }
         let counts = algorithm.keyByteCounts
-        let remedy = "make one, for the link too: openssl rand -hex \(counts[0]) > mac.key"
+        let remedy =
+            "create a key, and give the link the same one: openssl rand -hex \(counts[0]) > mac.key"
         guard let macKeyFile else {
             throw CommandFailure(
                 .usage, "the dialect has a MAC, and --mac-key-file is missing", at: dialect.name,
@@ -90,7 +92,7 @@ struct ISO8583HostOptions: ParsableArguments {
         else {
             throw CommandFailure(
                 .badConfiguration,
-                "this is no key of \(counts.map { "\(2 * $0)" }.joined(separator: " or ")) "
+                "the file has no key of \(counts.map { "\(2 * $0)" }.joined(separator: " or ")) "
                     + "hexadecimal digits", at: macKeyFile, remedy: remedy)
         }
         return key

@@ -5,7 +5,7 @@ import Evidence
 struct ComplianceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compliance",
-        abstract: "Apply rules of law, write reports, and show evidence.",
+        abstract: "Manage legal rule packs, sanctions, retention, reports and audit evidence.",
         discussion: """
             EXAMPLE:
               sunny compliance packs install eea --dir /tmp/shop

@@ -8,7 +8,7 @@ import Settings
 struct HoldsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "holds",
-        abstract: "Keep data from retention and erasure, for a legal matter.",
+        abstract: "Manage legal holds, which exempt data from deletion and erasure.",
         discussion: "EXAMPLE:\n  sunny compliance holds list --dir /tmp/shop",
         subcommands: [ListHolds.self, PlaceHold.self, ReleaseHold.self])
 }
@@ -17,7 +17,7 @@ private struct HoldOptions: ParsableArguments {
     @Argument(help: "A merchant (acct_), a customer (cus_) or a payment (pi_).")
     var id: String
 
-    @Option(help: "The name of the case: letters, digits, - and _.")
+    @Option(help: "The name of the legal matter: letters, digits, - and _.")
     var matter: String
 
     @OptionGroup var node: AdminOption
@@ -64,7 +64,8 @@ private struct PlaceHold: ParsableCommand {
 
 private struct ReleaseHold: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "release", abstract: "Release a hold. Data beyond its period goes at once.",
+        commandName: "release",
+        abstract: "Release a legal hold. Data past its retention period is deleted immediately.",
         discussion:
             "EXAMPLE:\n  sunny compliance holds release cus_… --matter case-17 --dir /tmp/shop")
 

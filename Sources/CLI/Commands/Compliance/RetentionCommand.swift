@@ -15,14 +15,15 @@ struct RetentionCommand: ParsableCommand {
               sunny compliance retention preview payments 3650d --dir /tmp/shop
               sunny compliance retention set payments 3650d --dir /tmp/shop
 
-            Nothing is removed until a period is set. Unfinished objects stay, and so do those \
+            Nothing is removed until a period is set. Sunny keeps unfinished objects, and objects \
             under a legal hold.
             """,
         subcommands: [ShowPeriods.self, PreviewPeriod.self, SetPeriod.self, UnsetPeriod.self])
 }
 
 private var periodHelp: ArgumentHelp {
-    ArgumentHelp("The time from an object's last use, such as 3650d.", valueName: "period")
+    ArgumentHelp(
+        "The retention period from an object's last use, such as 3650d.", valueName: "period")
 }
 
 /// A number without a unit is the released spelling of days.
@@ -34,7 +35,7 @@ private func wholeDays(_ text: String) throws -> Int {
 }
 
 private struct PeriodOptions: ParsableArguments {
-    @Argument(help: "payments, personal_data, customers or guest_cards.")
+    @Argument(help: "The kind of data: payments, personal_data, customers or guest_cards.")
     var kind: String
 
     @Option(help: "The jurisdiction, in a cluster with several.")
@@ -43,7 +44,7 @@ private struct PeriodOptions: ParsableArguments {
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    private static let remedy = "sunny compliance retention show has the periods and their limits"
+    private static let remedy = "sunny compliance retention show lists the periods and their limits"
 
     func preview(days: Int) throws(CommandFailure) -> RetentionPage.Counts {
         let query = [("kind", kind), ("jurisdiction", jurisdiction), ("days", "\(days)")]
@@ -73,7 +74,8 @@ private struct PeriodOptions: ParsableArguments {
 
 private struct ShowPeriods: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show the periods, their limits, and the last pass.",
+        commandName: "show",
+        abstract: "Show the retention periods, their limits, and the last deletion pass.",
         discussion: "EXAMPLE:\n  sunny compliance retention show --dir /tmp/shop")
 
     @OptionGroup var node: AdminOption
@@ -102,7 +104,8 @@ private struct ShowPeriods: ParsableCommand {
 
 private struct PreviewPeriod: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "preview", abstract: "Count what a period would remove now.",
+        commandName: "preview",
+        abstract: "Count the objects that a retention period would remove now.",
         discussion: "EXAMPLE:\n  sunny compliance retention preview payments 3650d --dir /tmp/shop")
 
     @OptionGroup var period: PeriodOptions
@@ -116,20 +119,21 @@ private struct PreviewPeriod: ParsableCommand {
 
 private struct SetPeriod: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Set a period. Removals cannot be undone.",
+        commandName: "set", abstract: "Set a retention period. Removals cannot be undone.",
         discussion: "EXAMPLE:\n  sunny compliance retention set payments 3650d --dir /tmp/shop")
 
     @OptionGroup var period: PeriodOptions
     @Argument(help: periodHelp, transform: wholeDays) var days: Int
-    @Flag(help: "Set it also if data would go at once.") var yes = false
+    @Flag(help: "Set the period even if it removes data immediately.") var yes = false
 
     func run() throws {
         if !yes, case let counts = try period.preview(days: days),
             counts.removed + counts.erased > 0
         {
             throw CommandFailure(
-                .usage, "the period is not set, as data would go at once: \(counts.text)",
-                remedy: "place legal holds first, then add --yes")
+                .usage,
+                "the period is not set, because it would remove data immediately: \(counts.text)",
+                remedy: "place any legal holds that you need, then run the command with --yes")
         }
         try period.set(days: days)
     }
@@ -137,7 +141,8 @@ private struct SetPeriod: ParsableCommand {
 
 private struct UnsetPeriod: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "unset", abstract: "End a period, and keep that data from now on.",
+        commandName: "unset",
+        abstract: "Remove a retention period, so that Sunny keeps that kind of data.",
         discussion: "EXAMPLE:\n  sunny compliance retention unset payments --dir /tmp/shop")
 
     @OptionGroup var period: PeriodOptions
@@ -147,6 +152,7 @@ private struct UnsetPeriod: ParsableCommand {
 
 extension RetentionPage.Counts {
     fileprivate var text: String {
-        "\(removed) objects removed, \(erased) erased; \(open) kept as unfinished, \(held) as held"
+        "\(removed) object\(removed == 1 ? "" : "s") removed, \(erased) erased; "
+            + "\(open) kept as unfinished, \(held) as held"
     }
 }

@@ -4,7 +4,7 @@ import CommandKit
 struct DemoCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",
-        abstract: "Run a gateway and acquirers on this machine, to try out.",
+        abstract: "Run a demo gateway with simulated acquirers on this machine.",
         discussion: """
             EXAMPLE:
               sunny demo
@@ -13,9 +13,9 @@ struct DemoCommand: ParsableCommand {
               sunny demo restart eu-1 --dir /tmp/shop
               sunny demo stop --dir /tmp/shop
 
-            Without a subcommand it starts one; `sunny demo start --help` lists the options. \
-            Prints the addresses, a key, and lines for curl and Python that work. For test cards \
-            only: never for real cards or money.
+            Without a subcommand, the command starts a demo; `sunny demo start --help` lists the \
+            options. The demo prints its addresses, an API key, and examples for curl and Python. \
+            Use it only with test cards, never with real cards or money.
             """,
         subcommands: [
             DemoStartCommand.self, DemoStopCommand.self, DemoKillCommand.self,

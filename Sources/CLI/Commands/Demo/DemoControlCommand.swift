@@ -21,7 +21,7 @@ struct DemoControlCommand: ParsableCommand {
     @OptionGroup var dir: DemoFolderOption
     @OptionGroup var output: OutputOption
 
-    @Argument(help: "The words of the command; `help` lists them.")
+    @Argument(help: "The control command; `help` lists the commands.")
     var words: [String]
 
     func run() throws {

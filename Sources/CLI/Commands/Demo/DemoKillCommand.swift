@@ -10,7 +10,7 @@ struct DemoKillCommand: ParsableCommand {
             EXAMPLE:
               sunny demo kill eu-1 --dir /tmp/shop
 
-            SIGKILL, as a crash would be. `sunny demo restart` starts it again.
+            Sends SIGKILL, to simulate a crash. `sunny demo restart` starts the process again.
             """)
 
     @Argument(help: "The process, by its id in demo.json: eu-1, acquirer-1.")
@@ -24,7 +24,7 @@ struct DemoKillCommand: ParsableCommand {
         let process = try folder.readDemo().process(id, in: folder)
         guard process.isRunning else {
             throw CommandFailure(
-                .unavailable, "\(id) does not run", at: folder.path,
+                .unavailable, "\(id) is not running", at: folder.path,
                 remedy: "start it: sunny demo restart \(id) --dir \(folder.path)")
         }
         process.signal(SIGKILL)

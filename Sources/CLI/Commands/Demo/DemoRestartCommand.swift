@@ -10,8 +10,9 @@ struct DemoRestartCommand: ParsableCommand {
               sunny demo restart eu-1 --dir /tmp/shop
               sunny demo restart eu-1 us-1 ap-1 --dir /tmp/shop
 
-            On the same ports and data. What still runs is ended in order before, one after the \
-            other. Returns when all are ready; where too few nodes run for that, it says so.
+            The processes restart one at a time, with the same ports and data. A running process \
+            is first shut down gracefully. The command returns when all are ready, or reports that \
+            too few nodes are running for a quorum.
             """)
 
     @Argument(help: "The processes, by their ids in demo.json: eu-1, acquirer-1.")
@@ -32,7 +33,7 @@ struct DemoRestartCommand: ParsableCommand {
         for id in ids { processes.append(try demo.process(id, in: folder)) }
         guard var settings = try folder.readSettings() else {
             throw CommandFailure(
-                .badConfiguration, "the demo's settings are gone", at: folder.settingsFile,
+                .badConfiguration, "the demo's settings file is missing", at: folder.settingsFile,
                 remedy: "stop the demo and start one in another folder")
         }
         let launcher = DemoLauncher(folder: folder, isSupervised: try folder.isSupervised())
@@ -50,8 +51,8 @@ struct DemoRestartCommand: ParsableCommand {
             let names = started.map(\.process.id).joined(separator: ", ")
             output.tell(
                 Report(restarted: ids, ready: false),
-                "\(names) runs, and is ready once a majority of the nodes runs: "
-                    + "\(runningCount) of \(current.nodes.count) do.")
+                "Started \(names). A node is ready once a majority of the nodes is running; "
+                    + "\(runningCount) of \(current.nodes.count) so far.")
             return
         }
         let obstacle = try launcher.waitUntilReady(started)

@@ -16,37 +16,39 @@ struct DemoStartCommand: ParsableCommand {
               sunny demo --processors stripe,adyen
               sunny demo --dialect iso1993
 
-            Three regions with a node each, two acquirers, and links for Pix, SEPA debits, wallets \
-            and mobile money, unless it is told otherwise. \
-            Ctrl-C ends all of it. Started again with the same folder it has the same keys, ports \
-            and payments.
+            By default, the demo has three regions with one node each, two acquirers, and links \
+            for Pix, SEPA debits, wallets and mobile money. Ctrl-C stops all its processes. If you \
+            start it again with the same folder, it has the same keys, ports and payments.
             """)
 
     @Option(
-        help: "Keep everything in this folder; by default a temporary one is removed at the end.",
+        help: """
+            The folder for the demo's data. Without it, the demo uses a temporary folder and \
+            removes it at the end.
+            """,
         completion: .directory)
     var dir: String?
 
-    @Option(help: "How many nodes: 1, 3 or 5. [default: 3]")
+    @Option(help: "The number of nodes: 1, 3 or 5. [default: 3]")
     var nodes: Int?
 
-    @Option(help: "How many regions, 1 to 5, and no more than nodes. [default: 3]")
+    @Option(help: "The number of regions: 1 to 5, and at most --nodes. [default: 3]")
     var regions: Int?
 
-    @Option(help: "How many edges in front of them, 0 to 8. [default: as at the last start, or 0]")
+    @Option(help: "The number of edge nodes: 0 to 8. [default: as at the last start, or 0]")
     var edges: Int?
 
-    @Option(help: "How many acquirers, 1 to 8. [default: 2]")
+    @Option(help: "The number of acquirers: 1 to 8. [default: 2]")
     var acquirers: Int?
 
     @Option(
         help: ArgumentHelp(
-            "The kinds of the acquirers, in their order and with commas.",
+            "The kinds of the acquirers, in order and comma-separated.",
             discussion: """
-                They are iso8583, stripe, adyen, pix, paystack and sepa. After a processor, \
-                :methods adds all its payment methods to cards, \
-                :page takes away the clearance for card numbers, :merchant \
-                makes the account the shop's own, and :traffic journals every message.
+                The kinds are iso8583, stripe, adyen, pix, paystack and sepa. A processor takes \
+                suffixes: :methods enables all its payment methods besides cards, :page removes \
+                the permission to send it raw card numbers, :merchant makes the account the \
+                merchant's own, and :traffic journals every message.
                 """, valueName: "kinds"))
     var processors: DemoProcessorList?
 
@@ -66,8 +68,8 @@ struct DemoStartCommand: ParsableCommand {
 
     @Option(
         help: """
-            The bank's format; iso20022-old has the versions of 2009, and books in batches. \
-            [default: sunny]
+            The bank's file format. iso20022-old uses the message versions of 2009, and books in \
+            batches. [default: sunny]
             """)
     var bank: DemoBank?
 
@@ -75,7 +77,7 @@ struct DemoStartCommand: ParsableCommand {
     var settlement: SimulatedSettlement?
 
     @Option(
-        help: "A file with a part `routing`: the policy that chooses among the acquirers.",
+        help: "A file with a `routing` section: the policy that chooses among the acquirers.",
         completion: .file())
     var routing: String?
 
@@ -84,15 +86,25 @@ struct DemoStartCommand: ParsableCommand {
 
     @Flag(
         inversion: .prefixedNo,
-        help: "Export a lake, which charts need. [default: as at the last start, or no]")
+        help: """
+            Export data to a data lake, which the consoles' charts need. [default: as at the last \
+            start, or no]
+            """)
     var lake: Bool?
 
-    @Flag(help: "Return when everything is ready; `sunny demo stop` ends it.")
+    @Flag(
+        help: """
+            Run the demo in the background, and return when it is ready. `sunny demo stop` stops \
+            it.
+            """)
     var detach = false
 
     @Option(
         help:
-            "The first node's API port. 0 takes 12111, or a free one when it is taken, and keeps it"
+            """
+            The first node's API port. With 0, the demo uses 12111 or else a free port, and keeps \
+            that port for later starts.
+            """
     )
     var httpPort: UInt16 = 0
 
@@ -107,7 +119,7 @@ struct DemoStartCommand: ParsableCommand {
         guard (1...min(nodeCount, DemoSettings.regions.count)).contains(regionCount) else {
             throw ValidationError(
                 "--regions takes 1 to \(min(nodeCount, DemoSettings.regions.count)) with "
-                    + "\(nodeCount) nodes")
+                    + "--nodes \(nodeCount)")
         }
         guard (1...8).contains(acquirers ?? 1) else {
             throw ValidationError("--acquirers takes 1 to 8")
@@ -150,10 +162,13 @@ struct DemoStartCommand: ParsableCommand {
                 demo, folder, merchant: settings.keys.merchant, program: CommandLine.arguments[0]))
         if detach {
             Console.print(
-                "It runs in the background: sunny demo stop --dir \(folder.path) ends it.")
+                """
+                The demo runs in the background. Stop it with: sunny demo stop --dir \
+                \(folder.path)
+                """)
             return
         }
-        Console.print("Ctrl-C ends all of it.")
+        Console.print("Press Ctrl-C to stop the demo.")
         DemoSupervisor(folder: folder, signals: signals).watch()
         if settings.isTemporary { Files.remove(folder.path) }
         withExtendedLifetime(supervisor) {}
@@ -168,7 +183,8 @@ struct DemoStartCommand: ParsableCommand {
             var template = Array("/tmp/sunny-demo-XXXXXX".utf8CString)
             guard mkdtemp(&template) != nil else {
                 throw CommandFailure(
-                    .unavailable, "no folder can be made", at: "/tmp", remedy: "name one: --dir DIR"
+                    .unavailable, "a temporary folder cannot be created", at: "/tmp",
+                    remedy: "give a folder with --dir"
                 )
             }
             path = String(decoding: template.dropLast().map(UInt8.init), as: UTF8.self)
@@ -193,8 +209,8 @@ struct DemoStartCommand: ParsableCommand {
 
     private func running(_ folder: DemoFolder) -> CommandFailure {
         CommandFailure(
-            .tryAgain, "a demo runs here already", at: folder.path,
-            remedy: "end it: sunny demo stop --dir \(folder.path)")
+            .tryAgain, "a demo is already running in this folder", at: folder.path,
+            remedy: "stop it: sunny demo stop --dir \(folder.path)")
     }
 
     /// A demo that was detached, or whose supervisor was killed a moment ago.
@@ -242,8 +258,10 @@ struct DemoStartCommand: ParsableCommand {
             settings.hasMethods ? DemoMethods.acquirers.count : 0)
         if let methods, methods != settings.hasMethods {
             throw CommandFailure(
-                .usage, "the demo was made \(methods ? "without" : "with") further methods",
-                at: folder.path, remedy: "leave the flag out, or name another folder")
+                .usage,
+                "the demo was made \(methods ? "without" : "with") non-card payment methods",
+                at: folder.path,
+                remedy: "leave --methods and --no-methods out, or name another folder")
         }
         let regionsThen = Set(settings.nodes.map(\.region)).count
         for (name, asked, found) in [
@@ -251,7 +269,7 @@ struct DemoStartCommand: ParsableCommand {
             ("acquirers", acquirers, numbered.count),
         ] where asked != nil && asked != found {
             throw CommandFailure(
-                .usage, "the demo was made with \(found) \(name)", at: folder.path,
+                .usage, "the demo was made with --\(name) \(found)", at: folder.path,
                 remedy: "leave --\(name) out, or name another folder")
         }
         if let processors, processors.entries != numbered.map(\.processor) {
@@ -343,5 +361,5 @@ struct DemoStartCommand: ParsableCommand {
 
     private static let usualPort: UInt16 = 12_111
     private static let edgesNeedCluster = ValidationError(
-        "--edges needs 3 or 5 nodes: a node that is alone has no port for peers")
+        "--edges needs 3 or 5 nodes: a single node has no peer port")
 }

@@ -10,7 +10,7 @@ struct DemoStopCommand: ParsableCommand {
             EXAMPLE:
               sunny demo stop --dir /tmp/shop
 
-            Requests under way are answered first. Keys and payments stay in the folder.
+            The nodes first finish the requests in flight. Keys and payments stay in the folder.
             """)
 
     @OptionGroup var dir: DemoFolderOption

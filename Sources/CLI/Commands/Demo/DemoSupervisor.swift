@@ -19,7 +19,7 @@ struct DemoSupervisor {
                 break
             }
         }
-        Console.progress("ending (once more to end at once)")
+        Console.progress("stopping (press Ctrl-C again to force it)")
         endAll()
     }
 

@@ -28,7 +28,7 @@ enum DemoText {
             .joined(separator: "\n")
         let methods = """
 
-            In brl, eur, inr, cny or kes its page also has the methods that are usual there:
+            In brl, eur, inr, cny or kes, the payment page also offers local payment methods:
 
               \(program) payment-links create --name Tea --amount 1099 --currency brl \\
                 --dir \(folder.path)
@@ -62,25 +62,25 @@ enum DemoText {
                   amount=1099, currency="usd", payment_method="pm_card_visa", confirm=True)
               print(payment.id, payment.status)
 
-            Pay with TLS: the first line trusts the demo's certificate.
+            Pay over HTTPS: the first line trusts the demo's certificate.
 
               export CURL_CA_BUNDLE=\(folder.authorityCertificate)
               curl \(node.https ?? "")/v1/payment_intents -u \(demo.apiKey): \\
                 -d amount=1099 -d currency=usd -d payment_method=pm_card_visa -d confirm=true
 
-            Get a link to the merchant's console, open the operators', and let a customer pay:
+            Join the merchant's console, open the operators' console, and create a payment link:
 
               \(program) team invite you@shop.example --merchant \(merchant) --role owner \
             --dir \(folder.path)
               \(program) console --dir \(folder.path)
               \(program) payment-links create --name Tea --amount 1099 --dir \(folder.path)
             \(hasMethods ? methods : "")
-            Let two days pass: the money is settled, and paid out.
+            Advance the test clock by two days, so that the money is settled and paid out:
 
               \(program) clock advance 2d --dir \(folder.path)
               \(program) settlement list --dir \(folder.path)
 
-            Make another merchant, and see who changed what:
+            Create another merchant, and read the audit log:
 
               \(program) merchants create --name "Corner Shop" --dir \(folder.path)
               \(program) audit --dir \(folder.path)
@@ -89,14 +89,14 @@ enum DemoText {
 
               \(program) cluster status --config \(folder.configuration(of: node.id))
             \(demo.lake == nil ? "" : query)
-            Break it, and find that nothing was lost:
+            Inject faults, and check that no payment was lost:
 
               \(program) demo control \(demo.acquirers[0].id) duplicate all --dir \(folder.path)
               \(program) demo kill \(node.id) --dir \(folder.path)
               \(program) demo restart \(node.id) --dir \(folder.path)
               \(program) reconcile --dir \(folder.path)
 
-            Play a chaos scenario on a simulated cluster, and get its verdict:
+            Run a chaos scenario on a simulated cluster, and get its verdict:
 
               \(chaos)
 

@@ -6,14 +6,15 @@ import Firewall
 
 struct FirewallCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "firewall", abstract: "Show and change the firewall, bans, decoys and limits.",
+        commandName: "firewall",
+        abstract: "Manage the web application firewall (WAF): rules, bans, decoys and rate limits.",
         discussion: """
             EXAMPLE:
               sunny firewall status --dir /tmp/shop
               sunny firewall mode block --dir /tmp/shop
 
-            Any node takes a change, which needs an operator's certificate and holds for the \
-            whole cluster.
+            Any node accepts a change, and the change applies to the whole cluster. Changes need \
+            an operator's certificate.
             """,
         subcommands: [
             Status.self, Mode.self, Explain.self, Addresses.self, Lift.self,
@@ -54,7 +55,7 @@ private struct Status: ParsableCommand {
             EXAMPLE:
               sunny firewall status --dir /tmp/shop
 
-            Each node counts from its start.
+            Each node's counts begin when that node starts.
             """)
 
     @OptionGroup var firewall: FirewallOption
@@ -67,16 +68,17 @@ private struct Status: ParsableCommand {
 
 private struct Mode: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "mode", abstract: "Switch between blocking, reporting and off.",
+        commandName: "mode", abstract: "Set the firewall's mode: block, report or off.",
         discussion: """
             EXAMPLE:
               sunny firewall mode block --dir /tmp/shop
 
-            report serves the requests that block would refuse, and lists them in the status. The \
-            mode overrides firewall.mode in the nodes' files.
+            In the mode report, the firewall allows the requests that it would otherwise block, \
+            and lists them in its status. This command overrides firewall.mode in the nodes' \
+            configuration files.
             """)
 
-    @Argument(help: "off, report or block.") var mode: String
+    @Argument(help: "The mode: off, report or block.") var mode: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -89,20 +91,21 @@ private struct Mode: ParsableCommand {
 
 private struct Explain: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Tell why a request was refused.",
+        commandName: "explain", abstract: "Explain why the firewall refused a request.",
         discussion: """
             EXAMPLE:
               sunny firewall explain fw_r1_8Kq2… --dir /tmp/shop
             """)
 
-    @Argument(help: "The id in the refusal.") var id: String
+    @Argument(help: "The refusal's id (fw_…), from the response header Sunny-Refusal.") var id:
+        String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
         guard let refusal = try firewall.find("refusal", id).refusal else {
             throw CommandFailure(
-                .usage, "this is no id of a refusal",
-                remedy: "it begins with fw_, and is in the header Sunny-Refusal")
+                .usage, "the argument is not the id of a refusal",
+                remedy: "the id begins with fw_, and is in the response header Sunny-Refusal")
         }
         firewall.output.tell(refusal, FirewallText.explanation(refusal))
     }
@@ -110,16 +113,17 @@ private struct Explain: ParsableCommand {
 
 private struct Addresses: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "addresses", abstract: "List the hundred worst addresses, or show one.",
+        commandName: "addresses",
+        abstract: "List the 100 IP addresses with the worst reputation, or show one.",
         discussion: """
             EXAMPLE:
               sunny firewall addresses --dir /tmp/shop
               sunny firewall addresses 203.0.113.9 --dir /tmp/shop
 
-            An address that only CrowdSec bans is not listed: name it.
+            The list omits addresses that only CrowdSec bans. To see one, give it as the argument.
             """)
 
-    @Argument(help: "An address of IPv4 or IPv6.") var address: String?
+    @Argument(help: "An IPv4 or IPv6 address.") var address: String?
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -128,7 +132,8 @@ private struct Addresses: ParsableCommand {
             return firewall.output.tell(addresses, FirewallText.addresses(addresses))
         }
         guard let found = try firewall.find("address", address).address else {
-            throw CommandFailure(.usage, BanInput.noAddress, remedy: "such as 203.0.113.9")
+            throw CommandFailure(
+                .usage, BanInput.noAddress, remedy: "give an address such as 203.0.113.9")
         }
         firewall.output.tell([found], FirewallText.addresses([found]))
     }
@@ -136,15 +141,15 @@ private struct Addresses: ParsableCommand {
 
 private struct Lift: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lift", abstract: "End the ban of an address, and forget its score.",
+        commandName: "lift", abstract: "Lift the ban on an IP address, and reset its score.",
         discussion: """
             EXAMPLE:
               sunny firewall lift 203.0.113.9 --dir /tmp/shop
 
-            Rules still apply to it, and new offences count again.
+            Firewall rules still apply to the address, and new offences count again.
             """)
 
-    @Argument(help: "An address of IPv4 or IPv6.") var address: String
+    @Argument(help: "An IPv4 or IPv6 address.") var address: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {

@@ -5,12 +5,14 @@ import Firewall
 
 struct FirewallDecoysCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "decoys", abstract: "List, plant and remove decoy paths, keys and cards.",
+        commandName: "decoys",
+        abstract: "List, plant and remove decoy paths, keys and cards (honeypots).",
         discussion: """
             EXAMPLE:
               sunny firewall decoys plant key --place "the wiki" --dir /tmp/shop
 
-            A decoy answers like any unknown one, and its use raises an alert with its place.
+            A request that uses a decoy gets the same response as for an unknown path, key or \
+            card. It also raises an alert that names the decoy's --place.
             """,
         subcommands: [List.self, Plant.self, Remove.self],
         defaultSubcommand: List.self)
@@ -18,7 +20,7 @@ struct FirewallDecoysCommand: ParsableCommand {
 
 private struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the decoys, with their uses.",
+        commandName: "list", abstract: "List the decoys, and how often each was used.",
         discussion: """
             EXAMPLE:
               sunny firewall decoys list --dir /tmp/shop
@@ -34,7 +36,7 @@ private struct List: ParsableCommand {
 
 private struct Plant: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "plant", abstract: "Make a decoy.",
+        commandName: "plant", abstract: "Create a decoy path, key or card.",
         discussion: """
             EXAMPLE:
               sunny firewall decoys plant path /old/dump --place "the wiki"
@@ -43,14 +45,17 @@ private struct Plant: ParsableCommand {
             A key or a card is shown once: the cluster keeps only its digest.
             """)
 
-    @Argument(help: "path, key or card.") var kind: String
-    @Argument(help: "For a path: one that no caller uses.") var path: String?
-    @Option(help: "Where you will put it; the alert says this.") var place: String
+    @Argument(help: "The kind of decoy: path, key or card.") var kind: String
+    @Argument(help: "The URL path of a path decoy. Choose one that no legitimate caller uses.")
+    var path: String?
+    @Option(help: "The place where you will leave the decoy. The alert quotes it.") var place:
+        String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
         guard let decoy = Decoy.Kind(rawValue: kind), (decoy == .path) == (path != nil) else {
-            throw ValidationError("write path /SOME/PATH, key, or card: the node invents those two")
+            throw ValidationError(
+                "give path /SOME/PATH, key, or card; the node generates a key or card itself")
         }
         try firewall.change(
             .plant, DecoyInput(kind: kind, path: path, place: place), listing: "decoys")
@@ -65,7 +70,7 @@ private struct Remove: ParsableCommand {
               sunny firewall decoys remove decoy_4Fz… --dir /tmp/shop
             """)
 
-    @Argument(help: "Its id.") var id: String
+    @Argument(help: "The decoy's id, from `sunny firewall decoys list`.") var id: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {

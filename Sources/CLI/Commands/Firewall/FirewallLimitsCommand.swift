@@ -4,14 +4,15 @@ import CommandKit
 
 struct FirewallLimitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "limits", abstract: "List and set limits for the whole cluster.",
+        commandName: "limits", abstract: "List and set rate limits for the whole cluster.",
         discussion: """
             EXAMPLE:
               sunny firewall limits set merchant 500 --dir /tmp/shop
 
-            merchant is the requests a second of each merchant's secret keys and tokens, and \
-            acct_… those of one merchant. address is the other requests a second of each public \
-            address. surge is the multiple of its baseline to which unusual traffic is held.
+            The limit merchant caps the requests a second with each merchant's secret keys and \
+            tokens. A limit acct_… overrides it for one merchant. The limit address caps all other \
+            requests a second from each public IP address. The limit surge caps a traffic surge at \
+            a multiple of its baseline.
             """,
         subcommands: [List.self, Assign.self, Unset.self],
         defaultSubcommand: List.self)
@@ -19,7 +20,7 @@ struct FirewallLimitsCommand: ParsableCommand {
 
 private struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the limits that are set.",
+        commandName: "list", abstract: "List the rate limits that are set.",
         discussion: """
             EXAMPLE:
               sunny firewall limits list --dir /tmp/shop
@@ -35,14 +36,15 @@ private struct List: ParsableCommand {
 
 private struct Assign: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Set a limit.",
+        commandName: "set", abstract: "Set a rate limit.",
         discussion: """
             EXAMPLE:
               sunny firewall limits set address 20 --dir /tmp/shop
             """)
 
-    @Argument(help: "merchant, address, surge, or a merchant's id.") var name: String
-    @Argument(help: "Requests a second; for surge, a multiple.") var value: Int
+    @Argument(help: "The limit: merchant, address, surge, or a merchant's id.") var name: String
+    @Argument(help: "The number of requests a second. For surge, a multiple of the baseline.")
+    var value: Int
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -52,13 +54,13 @@ private struct Assign: ParsableCommand {
 
 private struct Unset: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "unset", abstract: "Remove a limit.",
+        commandName: "unset", abstract: "Remove a rate limit.",
         discussion: """
             EXAMPLE:
               sunny firewall limits unset address --dir /tmp/shop
             """)
 
-    @Argument(help: "merchant, address, surge, or a merchant's id.") var name: String
+    @Argument(help: "The limit: merchant, address, surge, or a merchant's id.") var name: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {

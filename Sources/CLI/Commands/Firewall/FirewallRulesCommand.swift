@@ -4,16 +4,16 @@ import CommandKit
 
 struct FirewallRulesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rules", abstract: "List, try, enforce and remove the operators' rules.",
+        commandName: "rules", abstract: "List, add, enforce and remove custom firewall rules.",
         discussion: """
             EXAMPLE:
               sunny firewall rules add "Block if :ip_address: in ('203.0.113.0/24')"
               sunny firewall rules list
               sunny firewall rules enforce fwr_1
 
-            A rule allows or blocks by :ip_address:, :ip_country:, :ip_network:, :path:, \
-            :method:, :is_authenticated:, :requests_per_minute:, or a header such as ::user- \
-            agent::.
+            A rule allows or blocks requests by :ip_address:, :ip_country:, :ip_network:, :path:, \
+            :method:, :is_authenticated:, :requests_per_minute:, or a header such as \
+            ::user-agent::.
             """,
         subcommands: [List.self, Add.self, Enforce.self, Shadow.self, Remove.self],
         defaultSubcommand: List.self)
@@ -21,7 +21,7 @@ struct FirewallRulesCommand: ParsableCommand {
 
 private struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the rules, with their matches.",
+        commandName: "list", abstract: "List the rules, and how often each has matched.",
         discussion: """
             EXAMPLE:
               sunny firewall rules list --dir /tmp/shop
@@ -37,13 +37,14 @@ private struct List: ParsableCommand {
 
 private struct Add: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Add a rule in the shadow, where it only counts.",
+        commandName: "add",
+        abstract: "Add a rule in shadow mode, in which it only counts its matches.",
         discussion: """
             EXAMPLE:
               sunny firewall rules add "Block if :ip_address: in ('203.0.113.0/24')"
             """)
 
-    @Argument(help: "Its text.") var rule: String
+    @Argument(help: "The rule: Allow if CONDITION, or Block if CONDITION.") var rule: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -53,13 +54,13 @@ private struct Add: ParsableCommand {
 
 private struct Enforce: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "enforce", abstract: "Take a rule out of the shadow.",
+        commandName: "enforce", abstract: "Enforce a rule that is in shadow mode.",
         discussion: """
             EXAMPLE:
               sunny firewall rules enforce fwr_1 --dir /tmp/shop
             """)
 
-    @Argument(help: "Its id.") var id: String
+    @Argument(help: "The rule's id, from `sunny firewall rules list`.") var id: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -69,13 +70,13 @@ private struct Enforce: ParsableCommand {
 
 private struct Shadow: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "shadow", abstract: "Put a rule back into the shadow.",
+        commandName: "shadow", abstract: "Stop enforcing a rule, and return it to shadow mode.",
         discussion: """
             EXAMPLE:
               sunny firewall rules shadow fwr_1 --dir /tmp/shop
             """)
 
-    @Argument(help: "Its id.") var id: String
+    @Argument(help: "The rule's id, from `sunny firewall rules list`.") var id: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {
@@ -91,7 +92,7 @@ private struct Remove: ParsableCommand {
               sunny firewall rules remove fwr_1 --dir /tmp/shop
             """)
 
-    @Argument(help: "Its id.") var id: String
+    @Argument(help: "The rule's id, from `sunny firewall rules list`.") var id: String
     @OptionGroup var firewall: FirewallOption
 
     func run() throws {

@@ -21,7 +21,9 @@ enum FirewallText {
             ) {
                 [$0.name, $0.mode, $0.refused, $0.reported, $0.limited, $0.listed, $0.coreRuleSet]
             },
-            silent.isEmpty ? nil : "Not counted, as down or of an older release: \(silent)",
+            silent.isEmpty
+                ? nil
+                : "Not counted, because these nodes are down or run an older release: \(silent)",
             table(page.unusual, "UNUSUAL TRAFFIC", "MODE", "ROUTE", "NODE", "A MINUTE", "USUALLY") {
                 [$0.merchant, $0.mode, $0.route, $0.node, $0.requests, $0.baseline]
             },
@@ -35,7 +37,7 @@ enum FirewallText {
 
     static func explanation(_ refusal: FirewallPage.Refusal) -> String {
         guard refusal.at != nil else {
-            return "No node remembers the request. Its id names \(printable(refusal.reason))"
+            return "No node has a record of the request. Its id names \(printable(refusal.reason))"
         }
         var table = TextTable("reason", printable(refusal.reason))
         let facts = [

@@ -7,7 +7,8 @@ import Payments
 
 struct LinkCredentialsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "credentials", abstract: "Set, roll, list and remove the keys of processors.",
+        commandName: "credentials",
+        abstract: "Set, roll, list and remove the credentials for processors.",
         discussion: """
             EXAMPLE:
               sunny links credentials set stripe --file stripe.env --admin 127.0.0.1:8081
@@ -16,7 +17,7 @@ struct LinkCredentialsCommand: ParsableCommand {
             Secrets come from a file or from standard input, and are never shown again:
 
               api_key=…        the key of the processor's API
-              notice_secret=…  the secret that signs its notifications
+              notice_secret=…  the secret that signs its notifications (webhooks)
               account=…        Adyen's merchant account
               report_key=…     the key for reports: at Adyen, that of a report user
 
@@ -34,7 +35,8 @@ struct LinkAccountOptions: ParsableArguments {
     @Argument(help: "The link's name, from `sunny links list`.")
     var link: String
 
-    @Option(help: "The merchant whose own account is meant. [default: the link's]")
+    @Option(
+        help: "A merchant that has its own account at the processor. [default: the link's account]")
     var merchant: String?
 
     var merchantID: MerchantID? { merchant.flatMap { MerchantID($0) } }
@@ -54,7 +56,9 @@ private struct CredentialInput: ParsableArguments {
     @Option(help: "A client certificate with its chain, in PEM.", completion: .file())
     var certificate: String?
 
-    @Option(help: "Its key, in PEM. [default: in the certificate's file]", completion: .file())
+    @Option(
+        help: "The certificate's private key, in PEM. [default: in the certificate's file]",
+        completion: .file())
     var certificateKey: String?
 
     func validate() throws {
@@ -107,13 +111,14 @@ private struct CredentialInput: ParsableArguments {
 
 private struct CredentialsSetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Set a credential, or replace all of it at once.",
+        commandName: "set",
+        abstract: "Set a link's credential, replacing any earlier one completely.",
         discussion: """
             EXAMPLE:
               sunny links credentials set stripe --file stripe.env --admin 127.0.0.1:8081
 
-            Prints the path at which the processor has to send its notifications. The lines of the \
-            file are those of `sunny links credentials --help`.
+            Prints the path to which the processor has to send its notifications (webhooks). For \
+            the format of the file, see `sunny links credentials --help`.
             """)
 
     @OptionGroup var account: LinkAccountOptions
@@ -128,13 +133,14 @@ private struct CredentialsSetCommand: ParsableCommand {
 
 private struct CredentialsRollCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "roll", abstract: "Replace some secrets of a credential.",
+        commandName: "roll", abstract: "Rotate some of a credential's secrets.",
         discussion: """
             EXAMPLE:
               sunny links credentials roll stripe --file new.env --admin 127.0.0.1:8081
 
-            Fields that the file leaves out stay. A new key is used at once. Notifications that \
-            are signed with the earlier notice secret are accepted for --keep.
+            Secrets that the file omits stay unchanged. A new key is used at once. Notifications \
+            that are signed with the earlier notice secret are accepted for the duration of \
+            --keep.
             """)
 
     @OptionGroup var account: LinkAccountOptions
@@ -171,7 +177,7 @@ private struct CredentialsListCommand: ParsableCommand {
     @Argument(help: "The link's name. [default: all links]")
     var link: String?
 
-    @Option(help: "Only the credentials of this merchant.")
+    @Option(help: "A merchant's id. Lists only that merchant's credentials.")
     var merchant: String?
 
     @OptionGroup var node: AdminOption
@@ -199,8 +205,8 @@ private struct CredentialsRemoveCommand: ParsableCommand {
             EXAMPLE:
               sunny links credentials remove stripe --admin 127.0.0.1:8081
 
-            Captures, refunds and closes of the account's payments wait until one is set again, \
-            and its notifications are refused. The key stays valid at the processor.
+            Until you set a new credential, the account's captures, refunds and reversals wait, \
+            and Sunny rejects its notifications. The key stays valid at the processor.
             """)
 
     @OptionGroup var account: LinkAccountOptions
@@ -240,8 +246,8 @@ extension OutputOption {
         guard let shown = JSON.decode(CredentialsPage.Credential.self, Array(answer.line.utf8))
         else {
             throw CommandFailure(
-                .unavailable, "the node's answer cannot be read",
-                remedy: "use the sunny that runs the node")
+                .unavailable, "the node's response cannot be read: it may run another release",
+                remedy: "run this command with the same release of sunny as the node")
         }
         let lines = [
             "the credential of \(account.title) is \(verb): key \(shown.keyFingerprint ?? "none"), "

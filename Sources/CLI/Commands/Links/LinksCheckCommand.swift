@@ -13,20 +13,22 @@ struct LinksCheckCommand: ParsableCommand {
               sunny links check stripe --admin 127.0.0.1:8081
               sunny links check adyen --currency eur --timeout 2min --admin 127.0.0.1:8081
 
-            The payments go through the links of the asked node's region, belong to no merchant, \
-            and are canceled or refunded in the end. On a live link only the credential is \
-            checked, and on an ISO 8583 link only the sign-on. For a regional method it prints the \
-            code or page to pay in the sandbox, unless the link has a payer_page.
+            The test payments use the link in the region of the node that responds. They belong to \
+            no merchant, and are canceled or refunded afterwards. On a live link, the command \
+            makes no payments: it checks only the credential and the access to settlement reports. \
+            On an ISO 8583 link, it checks only the sign-on. For a payment method other than \
+            cards, it prints a code or page for you to pay in the sandbox, unless the link has a \
+            payer_page.
 
             Exit code 1 when a case has failed.
             """)
 
     @OptionGroup var account: LinkAccountOptions
 
-    @Option(help: "The currency of the payments, for each method that has it.")
+    @Option(help: "The currency of the test payments, for each payment method that supports it.")
     var currency = "usd"
 
-    @Option(help: "How long to wait for each notification or payer; 0s where none can come.")
+    @Option(help: "How long to wait for each notification or payer; 0s if none can arrive.")
     var timeout = DurationArgument.seconds(60)
 
     @OptionGroup var node: AdminOption
@@ -36,7 +38,7 @@ struct LinksCheckCommand: ParsableCommand {
 
     func validate() throws {
         guard Currency(code: currency.lowercased()) != nil else {
-            throw ValidationError("--currency takes a code of ISO 4217, such as eur")
+            throw ValidationError("--currency takes an ISO 4217 code, such as eur")
         }
         let timeoutMax = DurationArgument.seconds(UInt16(LinkCheckPage.waitSecondsMax))
         try timeout.check("--timeout", from: .seconds(0), to: timeoutMax)
@@ -62,8 +64,10 @@ struct LinksCheckCommand: ParsableCommand {
                 "link-check?" + PercentCoding.query([("link", account.link)]))
             guard page.id == id else {
                 throw CommandFailure(
-                    .tryAgain, "the node has lost the check, as after a restart",
-                    remedy: "cancel its holds at the processor, and run it again")
+                    .tryAgain, "the node has lost the check, perhaps in a restart",
+                    remedy:
+                        "cancel the check's holds at the processor, then run the check again"
+                )
             }
             if page.cases != nil { return page }
             for prompt in (page.prompts ?? []).dropFirst(shownCount) {

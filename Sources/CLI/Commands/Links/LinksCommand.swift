@@ -7,7 +7,8 @@ import Glibc
 
 struct LinksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "links", abstract: "List, drain and check links, and set their credentials.",
+        commandName: "links",
+        abstract: "List, drain and check the links to acquirers, and set their credentials.",
         discussion: """
             EXAMPLE:
               sunny links list --admin 127.0.0.1:8081
@@ -47,15 +48,16 @@ struct LinksListCommand: WatchableCommand {
 
 struct LinksDrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "drain", abstract: "Drain an acquirer link.",
+        commandName: "drain", abstract: "Stop sending new payments to a link.",
         discussion: """
             EXAMPLE:
               sunny links drain acquirer --admin 127.0.0.1:8081
               sunny links drain acquirer --region eu --admin 127.0.0.1:8081
 
-            New payments take the next link of their mode, or are told to come again when there is \
-            none. What follows a payment that the link took before still goes there: captures, \
-            refunds, reversals. Waits until no request is in flight; --no-wait returns at once.
+            New payments use the next link of their mode. If there is none, they get an error that \
+            asks for a retry. Captures, refunds and reversals of the link's earlier payments still \
+            use the link. The command waits until no request is in flight, unless you give \
+            --no-wait.
             """)
 
     @Argument(help: "The link's name, from `sunny links list`.")
@@ -87,7 +89,8 @@ struct LinksDrainCommand: ParsableCommand {
             }
             guard !isUndone else {
                 throw CommandFailure(
-                    .tryAgain, "\(name) is not drained any more", remedy: "ask again")
+                    .tryAgain, "\(name) was undrained while the command waited",
+                    remedy: "run the command again")
             }
             usleep(Self.lookMicroseconds)
         }
@@ -104,7 +107,7 @@ struct LinksDrainCommand: ParsableCommand {
 
 struct LinksUndrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "undrain", abstract: "Undrain an acquirer link.",
+        commandName: "undrain", abstract: "Resume sending new payments to a drained link.",
         discussion: """
             EXAMPLE:
               sunny links undrain acquirer --admin 127.0.0.1:8081
@@ -182,6 +185,6 @@ extension AdminOption {
         }
         try change(
             action, LinkInput(link: link, region: region),
-            remedy: "sunny links list tells how the links are")
+            remedy: "sunny links list shows the state of each link")
     }
 }

@@ -7,15 +7,16 @@ import ISO8583
 
 struct LinksDecodeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "decode", abstract: "Print ISO 8583 messages, with the card masked.",
+        commandName: "decode", abstract: "Print ISO 8583 messages, with card data masked.",
         discussion: """
             EXAMPLE:
               sunny links decode message.bin
               sunny links decode --dialect ./host.yaml --output json - < capture.hex
 
-            Reads bytes or hexadecimal digits, with frames or without, and one message to a line. \
-            Masks card numbers, verification codes, tracks, PIN blocks, cryptograms and keys. \
-            Needs no node. Exit code 78 when the file or the dialect cannot be read.
+            Reads binary or hexadecimal input, with or without frames. Hexadecimal input may have \
+            one message per line. Masks card numbers, verification codes, tracks, PIN blocks, \
+            cryptograms and keys. Needs no node. Exit code 78 when the file or the dialect cannot \
+            be read.
             """)
 
     @Argument(help: "The file, or - for standard input.", completion: .file())
@@ -47,7 +48,7 @@ struct LinksDecodeCommand: ParsableCommand {
             throw CommandFailure(
                 .badConfiguration, "the file cannot be read",
                 remedy:
-                    "check its path; a message itself goes to standard input, with - as the file")
+                    "check its path; to pass a message on standard input, give - as the file")
         }
         guard bytes.count <= Self.byteCountMax else {
             throw CommandFailure(
@@ -74,8 +75,9 @@ struct LinksDialectCommand: ParsableCommand {
               sunny links dialect iso1987 > host.yaml
               sunny links dialect ./host.yaml
 
-            Shipped are \(Dialect.shippedNames.joined(separator: ", ")). For a file it prints the \
-            digest, which has to be the same on all nodes. Exit code 78 when the file is wrong.
+            The shipped dialects are \(Dialect.shippedNames.joined(separator: ", ")). For a file, \
+            the command prints the digest, which has to be the same on all nodes. Exit code 78 \
+            when the file is invalid.
             """)
 
     @Argument(help: "A shipped dialect's name, or a file.", completion: .file())
@@ -101,7 +103,7 @@ struct LinksDialectCommand: ParsableCommand {
         output.tell(
             found,
             found.text.map { String($0.dropLast()) }
-                ?? "\(found.dialect) is right: digest \(found.digest), messages "
+                ?? "\(found.dialect) is valid: digest \(found.digest), messages "
                 + found.messages.joined(separator: ", ") + (found.mac.map { ", MAC \($0)" } ?? ""))
     }
 }

@@ -20,14 +20,15 @@ struct MACKeyCommand: ParsableCommand {
               sunny links mac-key import acquirer --config node.yaml --check-value 08D7B4
               sunny links mac-key show acquirer --config node.yaml
 
-            Works on the HSM of the node whose file is named, also while it runs. Every node of \
-            the link's region needs the key; once is enough where they share a token.
+            These commands use the HSM of the node that --config names, even while the node runs. \
+            Every node in the link's region needs the key. If nodes share an HSM token, import the \
+            key only once.
             """,
         subcommands: [MACKeyImportCommand.self, MACKeyShowCommand.self, MACKeyRemoveCommand.self])
 }
 
 private struct MACKeyOptions: ParsableArguments {
-    @Argument(help: "The link's name in the file.")
+    @Argument(help: "The link's name in the node's configuration file.")
     var link: String
 
     @OptionGroup var hsm: HSMOption
@@ -58,7 +59,7 @@ private struct LinkKeys {
                 .usage, "there is no link \(options.link) with a mac_key", at: options.hsm.config,
                 remedy: links.isEmpty
                     ? "add mac_key: LABEL to the link"
-                    : "those with one are \(links.map(\.name).joined(separator: ", "))")
+                    : "the links with a mac_key are \(links.map(\.name).joined(separator: ", "))")
         }
         (store, algorithm, self.current) = (MACKeyStore(hsm), rule.algorithm, current)
         vaultLabels = hsm.key.map { [$0, $0 + "-mac"] } ?? []
@@ -113,15 +114,16 @@ private struct KeyReport: Encodable {
 
 private struct MACKeyImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "import", abstract: "Put a key from its components into the HSM.",
+        commandName: "import", abstract: "Import a MAC key into the HSM from its components.",
         discussion: """
             EXAMPLE:
               sunny links mac-key import acquirer --config node.yaml --check-value 08D7B4
               sunny links mac-key import acquirer --config node.yaml --check-value 08D7B4 \\
                 --label acquirer-2027 --component first.txt --component second.txt
 
-            The key is the exclusive or of its components. Without --component each custodian \
-            types one, unseen. No key is ever overwritten, and none can be read out again.
+            The key is the XOR of its components. Without --component, each key custodian types \
+            one component, which is not displayed. The command never overwrites a key, and a key \
+            cannot be exported.
             """)
 
     @OptionGroup var options: MACKeyOptions
@@ -131,7 +133,7 @@ private struct MACKeyImportCommand: ParsableCommand {
         completion: .file())
     var component: [String] = []
 
-    @Option(help: "The whole key's check value from the acquirer: 4 or more hexadecimal digits.")
+    @Option(help: "The key check value (KCV) from the acquirer: 4 to 16 hexadecimal digits.")
     var checkValue: String
 
     @Option(help: "The key's label. [default: the link's mac_key]")
@@ -162,7 +164,7 @@ private struct MACKeyImportCommand: ParsableCommand {
             throw CommandFailure(
                 .badConfiguration, "the HSM has another key \(label)",
                 remedy: "import this one with another --label; "
-                    + "docs/reference/links/iso8583.md tells how keys change")
+                    + "docs/reference/links/iso8583.md describes key rotation")
         }
         let value = LinkKeys.text(key.checkValues[0])
         options.output.tell(
@@ -193,14 +195,15 @@ private struct MACKeyImportCommand: ParsableCommand {
         guard let first = parts.first else {
             throw CommandFailure(
                 .usage, "no component was given",
-                remedy: "name each one's file by --component, or run this in a terminal")
+                remedy:
+                    "give each component's file with --component, or run the command in a terminal")
         }
         var bytes = first.key.reveal { $0.map { _ in UInt8(0) } }
         for part in parts {
             guard part.key.reveal({ $0.count }) == bytes.count else {
                 throw CommandFailure(
                     .badConfiguration, "the components differ in length",
-                    remedy: "use those of one key")
+                    remedy: "use only components of the same key")
             }
             part.key.reveal { for index in $0.indices { bytes[index] ^= $0[index] } }
         }
@@ -218,7 +221,7 @@ private struct MACKeyImportCommand: ParsableCommand {
 
 private struct MACKeyShowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show a link's keys, with check values from the HSM.",
+        commandName: "show", abstract: "Show a link's MAC keys, with check values from the HSM.",
         discussion: """
             EXAMPLE:
               sunny links mac-key show acquirer --config node.yaml
@@ -246,7 +249,7 @@ private struct MACKeyShowCommand: ParsableCommand {
 
 private struct MACKeyRemoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Destroy a key that no link names any more.",
+        commandName: "remove", abstract: "Destroy a MAC key that no link uses any more.",
         discussion: """
             EXAMPLE:
               sunny links mac-key remove acquirer --config node.yaml --label acquirer-2026
@@ -267,7 +270,7 @@ private struct MACKeyRemoveCommand: ParsableCommand {
         guard !keys.labelsInUse.contains(label) else {
             throw CommandFailure(
                 .usage, "a link still names the key \(label)", at: options.hsm.config,
-                remedy: "take it out of the file and restart the node first")
+                remedy: "first remove the label from the configuration file, and restart the node")
         }
         // Only a key that computes this link's kind of MAC is destroyed.
         guard let value = try keys.checkValue(label) else {

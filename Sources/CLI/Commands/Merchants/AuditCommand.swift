@@ -6,24 +6,24 @@ import ConfigText
 struct AuditCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "audit",
-        abstract: "Show what operators and merchants' teams have changed, and verify the log.",
+        abstract: "Show and verify the audit log of changes by operators and team members.",
         discussion: """
             EXAMPLE:
               sunny audit --dir /tmp/shop
               sunny audit --verify --authority ./shop/authority/authority.crt --admin 127.0.0.1:8081
 
-            Each change has a line with the request, and one with its result. Every line \
-            has the digest of the line before it: --verify finds lines that were changed, taken \
-            out or put in, and signatures that are not of an operator. Exit code 1 when it does.
+            Each change has one line for the request and one for its result. The lines form a hash \
+            chain. --verify detects changed, removed and inserted lines, and signatures that are \
+            not an operator's. Exit code 1 when it detects one.
 
-            With an operator's certificate it shows all fields; without one, those of the open \
-            admin pages. Card numbers are always hidden.
+            With an operator's certificate, the command shows all fields. Without one, it shows \
+            only the fields of the unauthenticated admin pages. Card numbers are always hidden.
 
-            --verify keeps the digest of the last line in a file. The next check finds by it an \
-            end that was cut off, and a chain that was written anew.
+            --verify saves the digest of the last line in a file. The next check uses that digest \
+            to detect a truncated or rewritten log.
             """)
 
-    @Flag(help: "Check the chain of the lines, and the operators' signatures.")
+    @Flag(help: "Verify the hash chain and the operators' signatures.")
     var verify = false
 
     @OptionGroup var audit: AuditOption
@@ -43,7 +43,9 @@ struct AuditCommand: ParsableCommand {
     func run() throws {
         let page = try audit.read(from: node)
         let fault = verify ? try audit.check(page, of: node) : nil
-        let whole = "\(page.lines.count) lines, and none is wrong\(page.reservation)"
+        let whole =
+            "\(page.lines.count) line\(page.lines.count == 1 ? "" : "s"), "
+            + "and none is wrong\(page.reservation)"
         let verdict = verify ? "\n\n" + (fault ?? whole) : ""
         output.tell(
             Report(

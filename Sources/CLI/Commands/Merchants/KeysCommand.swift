@@ -9,7 +9,7 @@ import Vault
 
 struct KeysCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keys", abstract: "Create, list, roll and revoke merchants' keys.",
+        commandName: "keys", abstract: "Create, list, roll and revoke merchants' API keys.",
         discussion: """
             EXAMPLE:
               sunny keys create --merchant acct_1a0… --mode live --dir /tmp/shop
@@ -19,8 +19,9 @@ struct KeysCommand: ParsableCommand {
               sunny keys roll 1 --merchant acct_1a0… --keep 24h --dir /tmp/shop
               sunny keys revoke 1 --merchant acct_1a0… --dir /tmp/shop
 
-            A secret key is made here and shown once: the cluster only has its SHA-256. A key \
-            works at every node as soon as this command is done, and a revoked one at none.
+            The command generates a secret key and shows it once. The cluster stores only its \
+            SHA-256 digest. When the command returns, a new key works at every node, and a revoked \
+            key works at none.
             """,
         subcommands: [
             KeysCreateCommand.self, KeysListCommand.self, KeysRollCommand.self,
@@ -40,7 +41,7 @@ struct NewKey {
         guard let id = MerchantID(merchant) else {
             throw CommandFailure(
                 .usage, "\(merchant) is not a merchant",
-                remedy: "it is acct_ and 17 characters: sunny merchants list")
+                remedy: "a merchant id is acct_ and 17 characters; see sunny merchants list")
         }
         self.mode = mode
         let kind = ["all": "sk", "publishable": "pk"][access] ?? "rk"
@@ -81,7 +82,7 @@ private struct KeyReport: Encodable {
 
 struct KeysCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Make a secret or a publishable key.",
+        commandName: "create", abstract: "Create a secret, restricted or publishable API key.",
         discussion: """
             EXAMPLE:
               sunny keys create --merchant acct_1a0… --mode live --name till --dir /tmp/shop
@@ -94,15 +95,16 @@ struct KeysCreateCommand: ParsableCommand {
 
     @OptionGroup var mode: ModeOption
 
-    @Flag(help: "For browsers: it can only store cards, and pay with a client secret.")
+    @Flag(
+        help: "Create a key for browsers, which can only store cards and pay with a client secret.")
     var publishable = false
 
-    @Option(help: "What the key is for.")
+    @Option(help: "A name that describes the key's purpose.")
     var name = ""
 
     @Option(
         help: """
-            What it may do: all, or resources with read or write, such as \
+            The key's permissions: all, or a list for a restricted key, such as \
             refunds:write,charges:read.
             """)
     var access = "all"
@@ -112,11 +114,12 @@ struct KeysCreateCommand: ParsableCommand {
 
     func validate() throws {
         guard !publishable || access == "all" else {
-            throw ValidationError("--publishable takes no --access")
+            throw ValidationError("--publishable cannot be combined with --access")
         }
         guard AccessText.access(access) == nil else { return }
         let names = APIResource.allCases.map(\.name).joined(separator: ", ")
-        throw ValidationError("--access takes all, or RESOURCE:read and RESOURCE:write of \(names)")
+        throw ValidationError(
+            "--access takes all, or RESOURCE:read and RESOURCE:write; the resources are \(names)")
     }
 
     func run() throws {
@@ -132,7 +135,7 @@ struct KeysCreateCommand: ParsableCommand {
 
 struct KeysListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List a merchant's keys.",
+        commandName: "list", abstract: "List a merchant's API keys.",
         discussion: """
             EXAMPLE:
               sunny keys list --merchant acct_1a0… --dir /tmp/shop
@@ -152,7 +155,8 @@ struct KeysListCommand: ParsableCommand {
 
 struct KeysRollCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "roll", abstract: "Replace a key; the old one works on for a while.",
+        commandName: "roll",
+        abstract: "Rotate an API key. The old key stays valid for a grace period.",
         discussion: """
             EXAMPLE:
               sunny keys roll 1 --merchant acct_1a0… --keep 24h --dir /tmp/shop
@@ -164,7 +168,7 @@ struct KeysRollCommand: ParsableCommand {
     @Argument(help: "The key's number, from `sunny keys list`.")
     var number: Int
 
-    @Option(help: "How long the old key works on: 0s, 30min, 24h, 7d.")
+    @Option(help: "How long the old key stays valid, such as 0s, 30min, 24h or 7d.")
     var keep = DurationArgument.hours(24)
 
     @OptionGroup var node: AdminOption
@@ -190,13 +194,13 @@ struct KeysRollCommand: ParsableCommand {
         let changed = try node.changeMerchant(.roll, input)
         let report = KeyReport(key, of: merchant, number: changed.keys.last?.number ?? 0)
         let end = changed.keys.first { $0.number == number }?.ends ?? ""
-        output.tell(report, "\(report.text)\nKey \(number) ends at \(end)")
+        output.tell(report, "\(report.text)\nKey \(number) expires at \(end)")
     }
 }
 
 struct KeysRevokeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "End a key now.",
+        commandName: "revoke", abstract: "Revoke an API key immediately.",
         discussion: """
             EXAMPLE:
               sunny keys revoke 1 --merchant acct_1a0… --dir /tmp/shop
@@ -215,6 +219,6 @@ struct KeysRevokeCommand: ParsableCommand {
         let changed = try node.changeMerchant(
             .revoke, KeyRevocationInput(merchant: merchant, number: number))
         output.tell(
-            changed.keys, "key \(number) of \(merchant) has ended, at every node")
+            changed.keys, "key \(number) of \(merchant) is revoked at every node")
     }
 }

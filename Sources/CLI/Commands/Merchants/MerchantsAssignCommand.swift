@@ -5,34 +5,35 @@ import CommandKit
 struct MerchantsAssignCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "assign",
-        abstract: "Enter the merchant number and terminals that an acquirer has assigned.",
+        abstract: "Enter the merchant number (MID) and terminals that an acquirer has assigned.",
         discussion: """
             EXAMPLE:
               sunny merchants assign --merchant acct_1a0… --link acquirer-1 \\
                 --merchant-number 4711000123 --category 5942 --terminals T0000001..T0000004 \\
                 --dir /tmp/shop
 
-            The link needs the key identity in the nodes' files, which gives what is not entered \
-            here. An empty value removes one part. Captures, refunds and reversals of earlier \
-            payments keep the merchant number and terminal of their payment.
+            The link must have an identity section in the nodes' configuration files. That section \
+            supplies the values that you do not enter here. An empty value removes the value that \
+            was entered. Captures, refunds and reversals of earlier payments keep the merchant \
+            number and terminal of their payment.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Option(help: "The link to the acquirer.")
+    @Option(help: "The name of the link to the acquirer.")
     var link: String
 
-    @Option(help: "The merchant's number there (DE 42).")
+    @Option(help: "The merchant number at that acquirer (MID, DE 42).")
     var merchantNumber: String?
 
-    @Option(help: "Its merchant category code (DE 18): four digits.")
+    @Option(help: "The merchant category code (MCC, DE 18): four digits.")
     var category: String?
 
-    @Option(help: "All of its terminals (DE 41), apart by commas; FIRST..LAST names a range.")
+    @Option(help: "All terminal ids (TID, DE 41), comma-separated. FIRST..LAST is a range.")
     var terminals: String?
 
-    @Flag(help: "Remove all that was entered for this link.")
+    @Flag(help: "Remove the merchant's entered values for this link.")
     var remove = false
 
     @OptionGroup var node: AdminOption
@@ -49,7 +50,7 @@ struct MerchantsAssignCommand: ParsableCommand {
         }
         guard remove != [merchantNumber, category, terminals].contains(where: { $0 != nil }) else {
             throw ValidationError(
-                "name --merchant-number, --category or --terminals; or else --remove alone")
+                "give --merchant-number, --category or --terminals, or give --remove alone")
         }
     }
 
@@ -65,10 +66,10 @@ struct MerchantsAssignCommand: ParsableCommand {
 
 /// A merchant's country, address and tax id.
 struct MerchantProfileOptions: ParsableArguments {
-    @Option(help: "The merchant's country, by its code of ISO 3166, such as DE.")
+    @Option(help: "The merchant's country, as an ISO 3166 code such as DE.")
     var country: String?
 
-    @Option(help: "The street and number of its address.")
+    @Option(help: "The street and number of the merchant's address.")
     var line1: String?
 
     @Option(help: "A second line of the address.")
@@ -83,6 +84,6 @@ struct MerchantProfileOptions: ParsableArguments {
     @Option(help: "The state or province.")
     var state: String?
 
-    @Option(help: "Its tax or VAT number. An empty value removes this, as each of those above.")
+    @Option(help: "The tax or VAT number. An empty value removes it, or any part of the address.")
     var taxId: String?
 }

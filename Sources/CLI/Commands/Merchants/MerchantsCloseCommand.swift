@@ -4,20 +4,22 @@ import CommandKit
 
 struct MerchantsCloseCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "close", abstract: "End a merchant's access and its new payments.",
+        commandName: "close",
+        abstract: "Close a merchant's account: revoke its access and stop new payments.",
         discussion: """
             EXAMPLE:
               sunny merchants close --merchant acct_1a0… --dir /tmp/shop
 
-            Revokes its keys, locks out its team and its OAuth clients, closes its payment pages \
-            and disables its webhook endpoints. Settlement, chargebacks and scheduled payouts go \
-            on. Its data stays until a retention period removes it.
+            Revokes the merchant's keys, locks out its team and its OAuth clients, closes its \
+            payment pages and disables its webhook endpoints. Settlement, chargebacks and \
+            scheduled payouts continue. The merchant's data stays until a retention period removes \
+            it.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Flag(help: "Close it despite a live balance, or open payments, payouts or disputes.")
+    @Flag(help: "Close the account despite a live balance, or open payments, payouts or disputes.")
     var force = false
 
     @OptionGroup var node: AdminOption
@@ -25,19 +27,19 @@ struct MerchantsCloseCommand: ParsableCommand {
 
     func run() throws {
         let closed = try node.changeMerchant(.close, ClosingInput(merchant: merchant, force: force))
-        output.tell(closed, "\(closed.id) is closed since \(closed.closed ?? "")")
+        output.tell(closed, "\(closed.id) has been closed since \(closed.closed ?? "")")
     }
 }
 
 struct MerchantsReopenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "reopen", abstract: "Open a closed merchant again.",
+        commandName: "reopen", abstract: "Reopen a closed merchant's account.",
         discussion: """
             EXAMPLE:
               sunny merchants reopen --merchant acct_1a0… --dir /tmp/shop
 
-            Its team, OAuth clients and payment pages work again. Its keys stay revoked, and its \
-            webhook endpoints disabled.
+            The merchant's team, OAuth clients and payment pages work again. Its keys stay \
+            revoked, and its webhook endpoints stay disabled.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
@@ -48,6 +50,6 @@ struct MerchantsReopenCommand: ParsableCommand {
 
     func run() throws {
         let open = try node.changeMerchant(.reopen, ClosingInput(merchant: merchant))
-        output.tell(open, "\(open.id) is open; sunny keys create makes a new key")
+        output.tell(open, "\(open.id) is open; create a new key with sunny keys create")
     }
 }

@@ -13,8 +13,8 @@ struct MerchantsCommand: ParsableCommand {
               sunny merchants list --dir /tmp/shop
               sunny merchants update --merchant acct_1a0… --basis-points 250 --dir /tmp/shop
 
-            Merchants are data of the cluster, and changed at any node. Changes need an operator's \
-            certificate; sunny audit lists them.
+            The cluster stores the merchants, and any node accepts a change. Changes need an \
+            operator's certificate, and appear in the audit log.
             """,
         subcommands: [
             MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
@@ -25,36 +25,50 @@ struct MerchantsCommand: ParsableCommand {
 
 /// The settings of a merchant.
 struct MerchantSettingsOptions: ParsableArguments {
-    @Option(help: "The fee in hundredths of a per cent. [default: fees of the configuration]")
+    @Option(
+        help: """
+            The percentage fee, in basis points: 250 is 2.5%. [default: fees of the configuration]
+            """)
     var basisPoints: Int?
 
     @Option(
-        help: "The fixed fee, in minor units of the first settlement currency, or the charge's.")
+        help: """
+            The fixed fee, in minor units of the first settlement currency. Without one, the \
+            charge's currency applies.
+            """)
     var fixedMinorUnits: Int?
 
-    @Option(help: "The fee for a dispute, in the same units.")
+    @Option(help: "The dispute fee, in the same minor units as the fixed fee.")
     var disputeMinorUnits: Int?
 
     @Option(
-        help: "Such as eur,usd: other charges are converted to the first. none converts nothing.")
+        help: """
+            The settlement currencies, such as eur,usd. Charges in other currencies are converted \
+            to the first. The value none turns conversion off.
+            """)
     var settlementCurrencies: String?
 
-    @Option(help: "The fee for a converted charge, in hundredths of a per cent. [default: 100]")
+    @Option(help: "The currency conversion fee, in basis points. [default: 100]")
     var conversionBasisPoints: Int?
 
-    @Option(help: "How far refunds may take the test balance below zero: a number, or none.")
+    @Option(
+        help: "The amount by which refunds may overdraw the test balance, in minor units, or none.")
     var testBalanceLimit: String?
 
-    @Option(help: "The same for the live balance.")
+    @Option(
+        help: "The amount by which refunds may overdraw the live balance, in minor units, or none.")
     var liveBalanceLimit: String?
 
-    @Option(help: "Declines of one card within an hour, before it is not tried any more; or usual.")
+    @Option(help: "The limit of declines per card and hour. The value usual restores the default.")
     var cardDeclines: String?
 
-    @Option(help: "Declines of requests from one address within an hour; or usual.")
+    @Option(help: "The limit of declines per IP address and hour, or usual for the default.")
     var addressDeclines: String?
 
-    @Option(help: "Requests with one key within a second, at each node; or usual.")
+    @Option(
+        help: """
+            The rate limit per API key and node, in requests a second, or usual for the default.
+            """)
     var keyRequests: String?
 
     @OptionGroup var profile: MerchantProfileOptions
@@ -85,12 +99,12 @@ struct MerchantSettingsOptions: ParsableArguments {
         }
         for limit in [testBalanceLimit, liveBalanceLimit].compactMap({ $0 }) {
             guard limit != "none", Int64(limit).map({ $0 < 0 }) ?? true else { continue }
-            throw ValidationError("a balance limit is none, or a number from 0 on")
+            throw ValidationError("a balance limit must be none, or a number of at least 0")
         }
         for limit in [cardDeclines, addressDeclines, keyRequests].compactMap({ $0 }) {
             guard limit != "usual", !(Int(limit).map { (1...1_000_000_000).contains($0) } ?? false)
             else { continue }
-            throw ValidationError("a limit is usual, or a number from 1 on")
+            throw ValidationError("a rate limit must be usual, or a number from 1 to 1000000000")
         }
     }
 }
@@ -102,14 +116,18 @@ struct MerchantsCreateCommand: ParsableCommand {
             EXAMPLE:
               sunny merchants create --name "Corner Shop" --dir /tmp/shop
 
-            Its secret key is shown this once. sunny keys create makes further ones, and with \
-            --publishable those for the shop's pages. --mode is the key's mode.
+            The secret key is shown only once, and --mode sets its mode. Create more keys, \
+            including publishable keys for browsers, with `sunny keys create`.
             """)
 
-    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
+    @Option(help: "The merchant's name. Card statements show it in ASCII letters.")
     var name: String
 
-    @Option(help: "Where its cards stay. [default: any jurisdiction]")
+    @Option(
+        help: """
+            The jurisdiction that stores the merchant's cards (data residency). [default: any \
+            jurisdiction]
+            """)
     var jurisdiction: String?
 
     @OptionGroup var mode: ModeOption
@@ -187,14 +205,14 @@ struct MerchantsUpdateCommand: ParsableCommand {
             EXAMPLE:
               sunny merchants update --merchant acct_1a0… --basis-points 250 --dir /tmp/shop
 
-            Fees count for the payments that are approved from then on. A merchant that stands in \
-            the nodes' files does not follow their settings any more.
+            New fees apply to payments that are approved afterwards. After an update, a merchant \
+            from the nodes' configuration files no longer follows the settings in those files.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
+    @Option(help: "The merchant's name. Card statements show it in ASCII letters.")
     var name: String?
 
     @OptionGroup var settings: MerchantSettingsOptions
@@ -203,7 +221,7 @@ struct MerchantsUpdateCommand: ParsableCommand {
 
     func validate() throws {
         guard name != nil || settings.input != MerchantInput() else {
-            throw ValidationError("name what is to change, such as --basis-points 250")
+            throw ValidationError("give at least one setting to change, such as --basis-points 250")
         }
     }
 
@@ -308,19 +326,19 @@ extension AdminOption {
         throw CommandFailure(
             .usage, "there is no merchant \(id)",
             remedy: Spelling.nearest(to: id, among: page.merchants.map(\.id))
-                .map { "did you mean \($0)?" } ?? "sunny merchants list shows them")
+                .map { "did you mean \($0)?" } ?? "sunny merchants list shows the merchants")
     }
 
     /// Requests a change below `/admin/merchants`; returns the merchant after it.
     func changeMerchant<Input: AdminInput>(
         _ action: Input.Action, _ input: Input
     ) throws(CommandFailure) -> MerchantsPage.Merchant {
-        let answer = try change(action, input, remedy: "sunny merchants list shows what there is")
+        let answer = try change(action, input, remedy: "sunny merchants list shows the merchants")
         let bytes = Array(answer.line.utf8)
         guard let merchant = JSON.decode(MerchantsPage.Merchant.self, bytes) else {
             throw CommandFailure(
-                .unavailable, "this node answers as another version does",
-                remedy: "use the sunny that runs the node")
+                .unavailable, "the node's response cannot be read: it may run another release",
+                remedy: "run this command with the same release of sunny as the node")
         }
         return merchant
     }

@@ -18,8 +18,9 @@ struct OAuthCommand: ParsableCommand {
                 --dir /tmp/shop
               sunny oauth list --merchant acct_1a0… --dir /tmp/shop
 
-            A client gets short tokens for its own merchant. With a redirect URI it can also ask \
-            other merchants for their consent. Teams do the same in their console, under Apps.
+            A client gets short-lived access tokens for its own merchant. With a redirect URI it \
+            can also ask other merchants for their consent. Team members manage clients in the \
+            merchant's console, under Apps.
             """,
         subcommands: [
             OAuthCreateCommand.self, OAuthListCommand.self, OAuthRevokeCommand.self,
@@ -29,14 +30,14 @@ struct OAuthCommand: ParsableCommand {
 
 private func merchantID(_ text: String) throws -> MerchantID {
     guard let id = MerchantID(text) else {
-        throw ValidationError("a merchant is acct_ and 17 characters: sunny merchants list")
+        throw ValidationError("a merchant id is acct_ and 17 characters; see sunny merchants list")
     }
     return id
 }
 
 private func clientID(_ text: String) throws -> OAuthClientID {
     guard let id = OAuthClientID(text) else {
-        throw ValidationError("a client is ca_test_… or ca_live_…: sunny oauth list")
+        throw ValidationError("a client id is ca_test_… or ca_live_…; see sunny oauth list")
     }
     return id
 }
@@ -48,8 +49,8 @@ extension AdminOption {
         let answer = try change(action, input, remedy: remedy)
         guard let client = JSON.decode(OAuthPage.Client.self, Array(answer.line.utf8)) else {
             throw CommandFailure(
-                .unavailable, "this node answers as another version does",
-                remedy: "use the sunny that runs the node")
+                .unavailable, "the node's response cannot be read: it may run another release",
+                remedy: "run this command with the same release of sunny as the node")
         }
         return client
     }
@@ -57,25 +58,26 @@ extension AdminOption {
 
 struct OAuthCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Register a client, with a secret or a public key.",
+        commandName: "create", abstract: "Register an OAuth client, with a secret or a public key.",
         discussion: """
             EXAMPLE:
               sunny oauth create --merchant acct_1a0… --name till --scope refunds:write \\
                 --dir /tmp/shop
 
-            The secret is made here and shown once: the cluster only has its SHA-256.
+            The command generates the secret and shows it once. The cluster stores only its \
+            SHA-256 digest.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
     var merchant: MerchantID
 
-    @Option(help: "Its name, which the consent page shows.")
+    @Option(help: "The client's name, which the consent page shows.")
     var name: String
 
     @Option(
         help: """
-            The most that its tokens may do: read_only, read_write, or resources with read or \
-            write, such as refunds:write,charges:read.
+            The maximum scope of the client's tokens: read_only, read_write, or a list of \
+            permissions such as refunds:write,charges:read.
             """)
     var scope: String
 
@@ -83,17 +85,17 @@ struct OAuthCreateCommand: ParsableCommand {
 
     @Option(
         name: .customLong("redirect-uri"),
-        help: "Where a merchant returns from the consent page. May be repeated.")
+        help: "The URI to which the consent page redirects. Repeatable.")
     var redirectURIs: [String] = []
 
     @Option(
-        help: "A file with its public key (PEM, JWK or JWK set), in place of a secret.",
+        help: "A file with the client's public key (PEM, JWK or JWK set), in place of a secret.",
         completion: .file())
     var publicKey: String?
 
     @Flag(
         name: .customLong("public"),
-        help: "Without a secret or a key, for a program on users' devices. Needs a redirect URI.")
+        help: "Register a public client, which has no secret or key. Needs --redirect-uri.")
     var isPublic = false
 
     @Flag(help: "Issue only tokens that are bound to a key by DPoP.")
@@ -112,7 +114,7 @@ struct OAuthCreateCommand: ParsableCommand {
             throw ValidationError("--scope takes \(OAuthScope.usage)")
         }
         guard !isPublic || publicKey == nil else {
-            throw ValidationError("--public takes no --public-key")
+            throw ValidationError("--public cannot be combined with --public-key")
         }
     }
 
@@ -153,7 +155,8 @@ struct OAuthCreateCommand: ParsableCommand {
 
 struct OAuthListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List a merchant's clients, and those that act for it.",
+        commandName: "list",
+        abstract: "List a merchant's OAuth clients, and the clients that it has authorized.",
         discussion: """
             EXAMPLE:
               sunny oauth list --merchant acct_1a0… --dir /tmp/shop
@@ -182,7 +185,7 @@ struct OAuthListCommand: ParsableCommand {
 
 struct OAuthRevokeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "End a client now, with its tokens for all merchants.",
+        commandName: "revoke", abstract: "Revoke an OAuth client and its tokens for all merchants.",
         discussion: """
             EXAMPLE:
               sunny oauth revoke ca_test_1a0… --dir /tmp/shop
@@ -198,19 +201,19 @@ struct OAuthRevokeCommand: ParsableCommand {
         let revoked = try node.changeClient(
             .revoke, OAuthInput(merchant: "\(client.owner.merchant)", client: "\(client)"),
             remedy: "sunny oauth list --merchant \(client.owner.merchant) shows its status")
-        output.tell(revoked, "\(client) and its tokens have ended, at every node")
+        output.tell(revoked, "\(client) and its tokens are revoked at every node")
     }
 }
 
 struct OAuthDisconnectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "disconnect", abstract: "End one merchant's consent to a client.",
+        commandName: "disconnect", abstract: "Withdraw one merchant's consent to an OAuth client.",
         discussion: """
             EXAMPLE:
               sunny oauth disconnect ca_test_1a0… --merchant acct_2b1… --dir /tmp/shop
             """)
 
-    @Option(help: "The merchant who has consented.", transform: merchantID)
+    @Option(help: "The merchant that gave the consent: acct_…", transform: merchantID)
     var merchant: MerchantID
 
     @Argument(help: "The client: ca_… from `sunny oauth list`.", transform: clientID)

@@ -15,8 +15,8 @@ struct MerchantTeamCommand: ParsableCommand {
               sunny team invite ada@shop.example --merchant acct_1a0… --role owner --dir /tmp/shop
               sunny team list --merchant acct_1a0… --dir /tmp/shop
 
-            An operator invites the first owner, who invites the others in the console. For a \
-            person who has lost all credentials: remove, and invite again.
+            An operator invites the first owner, who invites the others in the console. If a team \
+            member has lost all credentials, remove the member and send a new invitation.
             """,
         subcommands: [
             TeamInviteCommand.self, TeamListCommand.self, TeamUpdateCommand.self,
@@ -48,10 +48,11 @@ struct TeamMemberArguments: ParsableArguments {
 
     func validate() throws {
         guard MerchantID(merchant) != nil else {
-            throw ValidationError("a merchant is acct_ and 17 characters: sunny merchants list")
+            throw ValidationError(
+                "a merchant id is acct_ and 17 characters; see sunny merchants list")
         }
         guard TeamEmail.normal(email) != nil else {
-            throw ValidationError("an e-mail address is needed, such as ada@shop.example")
+            throw ValidationError("give a valid e-mail address, such as ada@shop.example")
         }
     }
 
@@ -63,8 +64,8 @@ struct TeamMemberArguments: ParsableArguments {
             action, input, remedy: "sunny team list --merchant \(merchant) shows the team")
         guard let member = JSON.decode(TeamPage.Member.self, Array(answer.line.utf8)) else {
             throw CommandFailure(
-                .unavailable, "this node answers as another version does",
-                remedy: "use the sunny that runs the node")
+                .unavailable, "the node's response cannot be read: it may run another release",
+                remedy: "run this command with the same release of sunny as the node")
         }
         return member
     }
@@ -72,7 +73,7 @@ struct TeamMemberArguments: ParsableArguments {
 
 struct TeamInviteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "invite", abstract: "Make a link with which a person joins the team.",
+        commandName: "invite", abstract: "Create an invitation link to a merchant's team.",
         discussion: """
             EXAMPLE:
               sunny team invite ada@shop.example --merchant acct_1a0… --role owner --dir /tmp/shop
@@ -82,10 +83,10 @@ struct TeamInviteCommand: ParsableCommand {
 
     @OptionGroup var member: TeamMemberArguments
 
-    @Option(help: "What the person may do.")
+    @Option(help: "The team member's role.")
     var role: RoleArgument
 
-    @Option(help: "Where browsers reach the gateway. [default: the asked node's url]")
+    @Option(help: "The gateway's public URL. [default: the url of the node that responds]")
     var url: String?
 
     private struct Report: Encodable {
@@ -101,7 +102,8 @@ struct TeamInviteCommand: ParsableCommand {
         let link = token.url(at: origin)
         member.output.tell(
             Report(member: invited, invitationUrl: link),
-            "\(invited.email) joins as \(invited.role) by this link, within a week:\n\n  \(link)")
+            "\(invited.email) can join as \(invited.role) with this link, within a week:"
+                + "\n\n  \(link)")
     }
 
     private func origin() throws(CommandFailure) -> String {
@@ -115,8 +117,8 @@ struct TeamInviteCommand: ParsableCommand {
         if found == nil { found = try member.node.page().members.first { $0.link == .own }?.url }
         guard let found, found.hasPrefix("https://") || found.hasPrefix("http://") else {
             throw CommandFailure(
-                .usage, "where do browsers reach the gateway?",
-                remedy: "name it: --url https://pay.example")
+                .usage, "the gateway's public http:// or https:// URL is not known",
+                remedy: "give it with --url https://pay.example")
         }
         return found.hasSuffix("/") ? String(found.dropLast()) : found
     }
@@ -152,7 +154,7 @@ struct TeamListCommand: ParsableCommand {
 
 struct TeamUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "update", abstract: "Change a person's role.",
+        commandName: "update", abstract: "Change a team member's role.",
         discussion: """
             EXAMPLE:
               sunny team update ada@shop.example --merchant acct_1a0… --role admin --dir /tmp/shop
@@ -160,7 +162,7 @@ struct TeamUpdateCommand: ParsableCommand {
 
     @OptionGroup var member: TeamMemberArguments
 
-    @Option(help: "What the person may do.")
+    @Option(help: "The team member's role.")
     var role: RoleArgument
 
     func run() throws {
@@ -171,7 +173,8 @@ struct TeamUpdateCommand: ParsableCommand {
 
 struct TeamRemoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Remove a person, and end all of the person's sessions.",
+        commandName: "remove",
+        abstract: "Remove a team member, and sign the member out everywhere.",
         discussion: """
             EXAMPLE:
               sunny team remove ada@shop.example --merchant acct_1a0… --dir /tmp/shop

@@ -18,10 +18,10 @@ struct BankCommand: ParsableCommand {
               sunny bank --journal bank.sqlite --folder bank.files
               sunny bank --journal bank.sqlite --folder bank.files --format iso20022
 
-            Takes payout orders and acquirers' transfers from its folder, and answers with \
-            numbered files; or, in ISO 20022, with pain.002, camt.054 and camt.053. In that format \
-            it pays an order again that comes again. A payout arrives on the next day, unless its \
-            account is one of these, behind any routing number:
+            The bank reads payout orders and acquirers' transfers from its folder. It responds \
+            with numbered files, or in ISO 20022 with pain.002, camt.054 and camt.053. In ISO \
+            20022, it pays a duplicate order a second time. A payout arrives on the next day, \
+            except to these test accounts, with any routing number:
 
               000111111116  returned: no_account
               000111111113  returned: account_closed
@@ -34,10 +34,10 @@ struct BankCommand: ParsableCommand {
     @Option(help: "The journal, a SQLite file; created if missing.", completion: .file())
     var journal: String
 
-    @Option(help: "The folder that it shares with the gateway.", completion: .directory)
+    @Option(help: "The folder that the bank shares with the gateway.", completion: .directory)
     var folder: String
 
-    @Option(help: "Its name in the nodes' files.")
+    @Option(help: "The bank's name in the nodes' configuration files.")
     var id = "bank"
 
     enum Format: String, CaseIterable, ExpressibleByArgument {
@@ -48,7 +48,7 @@ struct BankCommand: ParsableCommand {
         case new, old
     }
 
-    @Option(help: "The format of its files.")
+    @Option(help: "The format of the bank's files.")
     var format = Format.sunny
 
     @Option(
@@ -71,7 +71,7 @@ struct BankCommand: ParsableCommand {
             throw ValidationError("--versions, --batch and --iban need --format iso20022")
         }
         guard iban.map(BankAccount.isNumber) ?? true else {
-            throw ValidationError("--iban takes an IBAN in capitals, with right check digits")
+            throw ValidationError("--iban takes an IBAN in capitals, with valid check digits")
         }
     }
 
@@ -86,8 +86,8 @@ struct BankCommand: ParsableCommand {
         let logger = supervision.logger(id)
         guard let lock = try FileLock(journal + ".lock") else {
             throw CommandFailure(
-                .tryAgain, "another process works with this journal", at: journal,
-                remedy: "end it first, or name another file")
+                .tryAgain, "another process is using this journal", at: journal,
+                remedy: "stop that process, or give --journal another file")
         }
         try Files.makeFolder(folder)
         do {

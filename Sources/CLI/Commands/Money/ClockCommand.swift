@@ -13,7 +13,8 @@ struct ClockCommand: ParsableCommand {
             EXAMPLE:
               sunny clock advance 7d --dir /tmp/shop
 
-            One clock for all merchants. Live payments and idempotency keys never read it.
+            All merchants share one test clock. It does not affect live payments or idempotency \
+            keys.
             """,
         subcommands: [ClockShowCommand.self, ClockAdvanceCommand.self])
 }
@@ -32,7 +33,7 @@ private struct ClockReport: Encodable {
 
 struct ClockShowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show the time of test mode.",
+        commandName: "show", abstract: "Show the time of the test clock.",
         discussion: """
             EXAMPLE:
               sunny clock show --dir /tmp/shop
@@ -49,17 +50,18 @@ struct ClockShowCommand: ParsableCommand {
 
 struct ClockAdvanceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "advance", abstract: "Move the time of test mode forward.",
+        commandName: "advance", abstract: "Move the test clock forward.",
         discussion: """
             EXAMPLE:
               sunny clock advance 7d --dir /tmp/shop
 
-            Goes day by day, and waits until each day's holds have ended, its files are read and \
-            its payouts sent. It cannot be undone. Exit code 75 when a day is not done in time: \
-            the clock has moved all the way then, and `advance 0s` waits again.
+            The clock advances one day at a time. After each day, the command waits until due \
+            holds have expired, settlement files are read and payouts are sent. You cannot move \
+            the clock back. Exit code 75 when a day's work exceeds --timeout. The clock has then \
+            moved the whole way, and `advance 0s` waits again.
             """)
 
-    @Argument(help: "How far: 90s, 30min, 12h, or up to 366d.")
+    @Argument(help: "The time to advance by, such as 90s, 30min or 12h. At most 366d.")
     var time: DurationArgument
 
     @Option(help: "How long to wait for each day; 0s moves the clock at once.")
@@ -70,7 +72,7 @@ struct ClockAdvanceCommand: ParsableCommand {
 
     func validate() throws {
         guard time.seconds <= 366 * 86_400 else {
-            throw ValidationError("name a time such as 90s, 30min, 12h, or up to 366d")
+            throw ValidationError("give a duration of up to 366d, such as 90s, 30min or 12h")
         }
     }
 
@@ -79,7 +81,8 @@ struct ClockAdvanceCommand: ParsableCommand {
         let target = lead + time.milliseconds
         guard target <= ClearingFolder.clockLeadMax else {
             throw CommandFailure(
-                .usage, "the test clock is at most ten years ahead", remedy: "name a shorter time")
+                .usage, "the test clock can be at most ten years ahead",
+                remedy: "give a shorter duration")
         }
         repeat {
             lead = timeout.seconds == 0 ? target : min(target, lead + CivilDay.milliseconds)
@@ -100,7 +103,7 @@ struct ClockAdvanceCommand: ParsableCommand {
             do {
                 try node.change(
                     .clock, ClockInput(lead: lead),
-                    remedy: "sunny clock show tells how far it has come")
+                    remedy: "sunny clock show shows the clock's present time")
                 return
             } catch {
                 guard error.status == .tryAgain, attempt < 3 else { throw error }
@@ -121,7 +124,7 @@ struct ClockAdvanceCommand: ParsableCommand {
             }
             guard CivilClock.now < end else {
                 return late.map { "the files of \($0.name) are not read" }
-                    ?? "a shard is still at work"
+                    ?? "a shard has not finished the day's work"
             }
             usleep(50_000)
         }

@@ -5,7 +5,8 @@ import ConfigText
 
 struct PayoutsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "payouts", abstract: "Show or change a merchant's schedule and bank account.",
+        commandName: "payouts",
+        abstract: "Show or change a merchant's payout schedule and bank account.",
         discussion: """
             EXAMPLE:
               sunny payouts --merchant acct_1a0… --dir /tmp/shop
@@ -13,9 +14,9 @@ struct PayoutsCommand: ParsableCommand {
               sunny payouts --merchant acct_1a0… --mode live \\
                 --account DE89370400440532013000 --holder Shop --dir /tmp/shop
 
-            A new account gets its first payout after three days; pending payouts to the old one \
-            are canceled. No API key can change an account. Money that the next payouts will not \
-            have is listed with its reason, in the currency's smallest unit.
+            A new account gets its first payout after three days. Pending payouts to the old \
+            account are canceled. No API key can change an account. The command lists amounts that \
+            are held back from the next payouts, with the reason, in the currency's smallest unit.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
@@ -23,16 +24,17 @@ struct PayoutsCommand: ParsableCommand {
 
     @OptionGroup var modeOption: ModeOption
 
-    @Option(help: "manual, daily, weekly (Mondays) or monthly (the first).")
+    @Option(
+        help: "The payout schedule: manual, daily, weekly (on Mondays) or monthly (on the 1st).")
     var schedule: String?
 
-    @Option(help: "An IBAN, or ROUTING/ACCOUNT.")
+    @Option(help: "The bank account for payouts: an IBAN, or ROUTING/ACCOUNT.")
     var account: String?
 
     @Option(help: "The name of the account's holder.")
     var holder: String?
 
-    @Option(help: "The account's currency. [default: all without an account of their own]")
+    @Option(help: "The account's currency. [default: every currency that has no account]")
     var currency: String?
 
     @OptionGroup var node: AdminOption
@@ -40,7 +42,7 @@ struct PayoutsCommand: ParsableCommand {
 
     func validate() throws {
         guard (account == nil) == (holder == nil), account != nil || currency == nil else {
-            throw ValidationError("name --account and --holder together")
+            throw ValidationError("give --account and --holder together; --currency needs both")
         }
     }
 
@@ -78,7 +80,7 @@ struct PayoutsCommand: ParsableCommand {
             plan,
             "\(schedule)\n\n"
                 + (plan.accounts.isEmpty
-                    ? "There is no account yet: name one with --account." : table.text)
+                    ? "There is no account yet: set one with --account and --holder." : table.text)
                 + (plan.heldBack?.isEmpty == false ? "\n\n" + held.text : ""))
         modeOption.warnIfDefaultHasNoLink(at: node)
     }

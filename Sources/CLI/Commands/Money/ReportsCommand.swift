@@ -38,13 +38,13 @@ struct ReportsCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "run", abstract: "Run a report, wait for it, and print or save it.",
             discussion: """
-                An interval that has not ended is cut at the present.
+                If the interval has not ended yet, the report ends at the present time.
 
                 EXAMPLE:
                   sunny reports run payouts.itemized.3 --month 2026-11 --dir /tmp/shop
                 """)
 
-        @Argument(help: "The type's id.")
+        @Argument(help: "The report type, from `sunny reports types`.")
         var type: String
 
         @Option(help: "A whole month, such as 2026-11.")
@@ -56,19 +56,20 @@ struct ReportsCommand: ParsableCommand {
         @Option(help: "The last day. [default: today]")
         var through: String?
 
-        @Option(help: "The automatic payout, for the types with by_id.")
+        @Option(help: "The id of an automatic payout, for report types with by_id in their name.")
         var payout: String?
 
-        @Option(help: "The zone of the days and of the report's times, such as Europe/Berlin.")
+        @Option(
+            help: "The time zone of the dates and of the report's times, such as Europe/Berlin.")
         var timezone = "UTC"
 
-        @Option(help: "Only this currency.")
+        @Option(help: "The currency to which the report is limited.")
         var currency: String?
 
-        @Option(help: "Only this reporting category, such as refund.")
+        @Option(help: "The reporting category to which the report is limited, such as refund.")
         var category: String?
 
-        @Option(help: "The columns, with commas between them. [default: the type's]")
+        @Option(help: "The columns, comma-separated. [default: the report type's default columns]")
         var columns: String?
 
         @Option(help: "The file to write. [default: standard output]", completion: .file())
@@ -111,7 +112,8 @@ struct ReportsCommand: ParsableCommand {
                 output.tell(run, "Wrote \(file.size) bytes to \(into).")
             } else if !Console.write(bytes, to: STDOUT_FILENO) {
                 throw CommandFailure(
-                    .failed, "the report was not written whole", remedy: "use --into")
+                    .failed, "the report was not written completely to standard output",
+                    remedy: "write it to a file with --into")
             }
         }
 

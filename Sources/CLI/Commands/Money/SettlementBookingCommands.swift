@@ -4,15 +4,18 @@ import CommandKit
 
 /// The options of all commands that book the money of a break.
 struct BookingOptions: ParsableArguments {
-    @Argument(help: "The break, as `sunny settlement breaks` names it.")
+    @Argument(help: "The break's id, from `sunny settlement breaks`.")
     var id: String
 
-    @Option(help: "How you know. sunny audit shows it.")
+    @Option(help: "The reason or evidence for the decision. The audit log records it.")
     var note: String
 
     @Option(
         parsing: .unconditional,
-        help: "For a break that states none: the minor units that came; negative if they left.")
+        help: """
+            The amount in minor units, for a break that states none. Positive for money received, \
+            negative for money paid.
+            """)
     var amount: Int64?
 
     @Option(help: "The currency of --amount.")
@@ -31,15 +34,15 @@ struct BookingOptions: ParsableArguments {
 
 struct SettlementBookCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "book", abstract: "Book a line that fits nothing to a payment.",
+        commandName: "book", abstract: "Match an unmatched settlement line to a payment.",
         discussion: """
             EXAMPLE:
               sunny settlement book adyen:3:7 --payment pi_1a0… --note "theirs" --dir /tmp/shop
 
-            The line counts as if it had named the payment.
+            Sunny books the line as if it had named the payment.
             """)
 
-    @Option(help: "The payment that the line is about.")
+    @Option(help: "The payment to which the line belongs: pi_…")
     var payment: String
 
     @OptionGroup var options: BookingOptions
@@ -49,7 +52,7 @@ struct SettlementBookCommand: ParsableCommand {
 
 struct SettlementChargeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "charge", abstract: "Let a merchant bear, or gain, the money of a break.",
+        commandName: "charge", abstract: "Debit or credit the amount of a break to a merchant.",
         discussion: """
             EXAMPLE:
               sunny settlement charge adyen:3:7 --note "refunded by phone" --dir /tmp/shop
@@ -67,12 +70,13 @@ struct SettlementChargeCommand: ParsableCommand {
 
 struct SettlementWriteOffCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "write-off", abstract: "Let the gateway bear, or keep, the money of a break.",
+        commandName: "write-off",
+        abstract: "Write off the amount of a break as the gateway's loss or gain.",
         discussion: """
             EXAMPLE:
               sunny settlement write-off adyen:3:7 --note "too small to ask" --dir /tmp/shop
 
-            An overdue charge becomes available to its merchant all the same.
+            The amount of an overdue charge still becomes available to its merchant.
             """)
 
     @OptionGroup var options: BookingOptions
@@ -83,12 +87,12 @@ struct SettlementWriteOffCommand: ParsableCommand {
 struct SettlementElsewhereCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "elsewhere",
-        abstract: "Settle an overdue item that another acquirer has paid.",
+        abstract: "Settle an overdue charge or refund that another acquirer has paid.",
         discussion: """
             EXAMPLE:
               sunny settlement elsewhere txn_1a0… --note "in Amex's statement" --dir /tmp/shop
 
-            It becomes available to the merchant, out of the gateway's bank account.
+            The amount becomes available to the merchant, out of the gateway's bank account.
             """)
 
     @OptionGroup var options: BookingOptions
@@ -98,7 +102,8 @@ struct SettlementElsewhereCommand: ParsableCommand {
 
 struct SettlementAdoptCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "adopt", abstract: "Give a payment that a restore has lost to its merchant.",
+        commandName: "adopt",
+        abstract: "Recreate a payment that was lost in a restore, from its settlement line.",
         discussion: """
             EXAMPLE:
               sunny settlement adopt host:3:7 --merchant acct_1a0… --note "by MID" --dir /tmp/shop
@@ -116,7 +121,7 @@ struct SettlementAdoptCommand: ParsableCommand {
 
 struct SettlementRefundCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "refund", abstract: "Refund a charge that a restore has let happen twice.",
+        commandName: "refund", abstract: "Refund a duplicate charge that a restore has caused.",
         discussion: """
             EXAMPLE:
               sunny settlement refund pi_1a0…:double --note "one order" --dir /tmp/shop

@@ -7,7 +7,7 @@ import ConfigText
 struct SettlementCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "settlement",
-        abstract: "Show the files of acquirers, processors and banks, and their breaks.",
+        abstract: "Show settlement files and bank statements, and resolve reconciliation breaks.",
         discussion: """
             EXAMPLE:
               sunny settlement list --dir /tmp/shop
@@ -26,13 +26,13 @@ struct SettlementCommand: ParsableCommand {
 
 struct SettlementListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the newest files.",
+        commandName: "list", abstract: "List the newest settlement files and bank statements.",
         discussion: """
             EXAMPLE:
               sunny settlement list --dir /tmp/shop
             """)
 
-    @Option(help: "How many of each acquirer and bank, up to 1000.")
+    @Option(help: "The number of files to list per acquirer and bank, up to 1000.")
     var limit: UInt16 = 10
 
     @OptionGroup var node: AdminOption
@@ -53,13 +53,13 @@ struct SettlementListCommand: ParsableCommand {
 
 struct SettlementShowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show a file and its breaks.",
+        commandName: "show", abstract: "Show a settlement file and its breaks.",
         discussion: """
             EXAMPLE:
               sunny settlement show acquirer-1:2 --dir /tmp/shop
             """)
 
-    @Argument(help: "The file, as `sunny settlement list` names it.")
+    @Argument(help: "The file's id, from `sunny settlement list`.")
     var file: String
 
     @OptionGroup var node: AdminOption
@@ -80,7 +80,7 @@ struct SettlementShowCommand: ParsableCommand {
         let breaks = page.breaks.filter { $0.id == file || $0.id.hasPrefix(file + ":") }
         guard !files.isEmpty || !breaks.isEmpty else {
             throw CommandFailure(
-                .usage, "no such file was read", remedy: "sunny settlement list shows them")
+                .usage, "no such file was read", remedy: "sunny settlement list shows the files")
         }
         output.tell(
             Report(file: files.first { $0.repeats == nil } ?? files.first, breaks: breaks),
@@ -90,15 +90,17 @@ struct SettlementShowCommand: ParsableCommand {
 
 struct SettlementBreaksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "breaks", abstract: "List the disagreements with acquirers and banks.",
+        commandName: "breaks",
+        abstract: "List the breaks: reconciliation exceptions with acquirers and banks.",
         discussion: """
             EXAMPLE:
               sunny settlement breaks --dir /tmp/shop
 
-            The oldest first, up to 1,000 of each shard. The owner has to act next.
+            Lists the oldest breaks first, up to 1,000 per shard. The column OWNER names the party \
+            that has to act next.
             """)
 
-    @Flag(help: "Also those that are resolved.")
+    @Flag(help: "Include resolved breaks.")
     var all = false
 
     @OptionGroup var node: AdminOption
@@ -119,13 +121,14 @@ struct SettlementResolveCommand: ParsableCommand {
             EXAMPLE:
               sunny settlement resolve acquirer-1:2:7 --note "sent twice" --dir /tmp/shop
 
-            Moves no money, as book, charge and write-off do. sunny audit shows the note.
+            Resolving a break moves no money. To move its money, use book, charge or write-off. \
+            The audit log records the note.
             """)
 
-    @Argument(help: "The break, as `sunny settlement breaks` names it.")
+    @Argument(help: "The break's id, from `sunny settlement breaks`.")
     var id: String
 
-    @Option(help: "Why it needs nothing more.")
+    @Option(help: "The reason why the break needs no further action.")
     var note: String
 
     @OptionGroup var node: AdminOption
@@ -138,20 +141,20 @@ struct SettlementResolveCommand: ParsableCommand {
 
 struct SettlementCorrectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "correct", abstract: "Correct a payment that is stored wrongly.",
+        commandName: "correct", abstract: "Correct a payment that an older release stored wrongly.",
         discussion: """
             EXAMPLE:
               sunny settlement correct pi_1a0… --note "merchant informed" --dir /tmp/shop
 
-            Takes the share of a dispute that the merchant should have borne from its balance, by \
-            an entry that says so. Cancels a payment that has succeeded though its capture was \
-            refused. sunny audit shows the note.
+            If the merchant bore too little of a dispute, the command debits the difference with a \
+            balance transaction. If a payment has succeeded although its capture was refused, the \
+            command cancels the payment. The audit log records the note.
             """)
 
-    @Argument(help: "The payment, as `sunny settlement breaks` names it.")
+    @Argument(help: "The payment's id, from `sunny settlement breaks`.")
     var payment: String
 
-    @Option(help: "Why it is corrected.")
+    @Option(help: "The reason for the correction.")
     var note: String
 
     @OptionGroup var node: AdminOption
@@ -164,20 +167,22 @@ struct SettlementCorrectCommand: ParsableCommand {
 
 struct SettlementSkipCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "skip", abstract: "Go on behind a batch, or a file.",
+        commandName: "skip",
+        abstract: "Skip settlement batches or files, and continue reading after them.",
         discussion: """
             EXAMPLE:
               sunny settlement skip adyen --through 411 --dir /tmp/shop
 
-            For an account whose earlier batches are not this cluster's, or a batch that is gone \
-            for good. The payments of skipped batches stay pending. It never leads back before a \
-            batch that was read. Of a folder, only a file that is missing or refused can be skipped.
+            Use this command if an account's earlier batches do not belong to this cluster, or if \
+            a batch is permanently lost. The payments of skipped batches stay pending. The command \
+            never moves back before a batch that was read. In a folder, you can skip only a \
+            missing or refused file.
             """)
 
     @Argument(help: "The link, or LINK/acct_… for a merchant's own account.")
     var account: String
 
-    @Option(help: "The last batch not to read: the id of its payout, or its number.")
+    @Option(help: "The last batch to skip: the id of its payout, or its number.")
     var through: String
 
     @OptionGroup var node: AdminOption
@@ -202,7 +207,8 @@ extension AdminOption {
     func decideBreak(
         _ decision: BreakInput.Action, _ id: String, _ input: BreakInput, _ output: OutputOption
     ) throws {
-        let answer = try change(decision, input, remedy: "sunny settlement breaks shows them")
+        let answer = try change(
+            decision, input, remedy: "sunny settlement breaks lists the open breaks")
         output.tell(["id": id, "result": answer.line], answer.line)
     }
 }

@@ -9,17 +9,22 @@ struct SettlementReturnCommand: ParsableCommand {
             EXAMPLE:
               sunny settlement return pi_1a0…:surplus-0 --note "account funded" --dir /tmp/shop
 
-            Money that comes late, twice or in another amount goes back by itself. Where the \
-            processor refuses that, this sends a new refund. sunny audit shows the note.
+            Sunny automatically refunds a surplus: money that arrives late, twice or in the wrong \
+            amount. If the processor has refused that refund, this command sends a new one. The \
+            audit log records the note.
             """)
 
-    @Argument(help: "The break, as `sunny settlement breaks` names it.")
+    @Argument(help: "The break's id, from `sunny settlement breaks`.")
     var id: String
 
-    @Flag(help: "Send nothing, and book that you have paid it from the gateway's bank account.")
+    @Flag(
+        help: """
+            Send no refund. Record that you have repaid the payer from the gateway's bank account.
+            """)
     var byHand = false
 
-    @Option(help: "What has changed, or the transfer's reference.")
+    @Option(
+        help: "The reason to retry the refund, or with --by-hand the bank transfer's reference.")
     var note: String
 
     @OptionGroup var node: AdminOption

@@ -4,7 +4,8 @@ import ConfigText
 
 struct DevicesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "devices", abstract: "Keep a merchant's tills that sell without a network.",
+        commandName: "devices",
+        abstract: "Manage a merchant's point-of-sale devices, which take payments offline.",
         discussion: """
             EXAMPLE:
               sunny devices list --dir /tmp/shop
@@ -20,10 +21,10 @@ struct DevicesCommand: ParsableCommand {
                   sunny devices register BHx3… --label "Market stall" --dir /tmp/shop
                 """)
 
-        @Argument(help: "An uncompressed point of P-256, in base64url.")
+        @Argument(help: "The device's public key: an uncompressed P-256 point, in base64url.")
         var publicKey: String
 
-        @Option(help: "A name for people.")
+        @Option(help: "A display name for the device.")
         var label: String?
 
         @OptionGroup var merchant: MerchantOption
@@ -59,7 +60,7 @@ struct DevicesCommand: ParsableCommand {
     struct Revoke: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "revoke",
-            abstract: "Refuse all further sales of a device, also those in its queue.",
+            abstract: "Revoke a device. Sunny rejects its further sales, including queued ones.",
             discussion: """
                 EXAMPLE:
                   sunny devices revoke dev_1a0… --dir /tmp/shop

@@ -11,7 +11,7 @@ import Vault
 
 struct EventsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "events", abstract: "Watch a merchant's events, and send one again.",
+        commandName: "events", abstract: "Watch, forward and resend a merchant's webhook events.",
         discussion: """
             EXAMPLE:
               sunny events listen --forward-to http://127.0.0.1:4242/webhook --dir /tmp/shop
@@ -27,20 +27,20 @@ struct EventsListenCommand: ParsableCommand {
             EXAMPLE:
               sunny events listen --forward-to http://127.0.0.1:4242/webhook --dir /tmp/shop
 
-            Forwarded events are signed with the secret that is shown at the beginning, as those \
-            to a webhook endpoint are. They are sent once. Ctrl-C ends it.
+            The command prints a signing secret at its start, and signs forwarded events with it \
+            like webhooks. It does not retry a failed delivery. Press Ctrl-C to stop.
             """)
 
-    @Option(help: "An address of this machine, such as http://127.0.0.1:4242/webhook.")
+    @Option(help: "The local URL to forward events to, such as http://127.0.0.1:4242/webhook.")
     var forwardTo: String?
 
-    @Option(help: "The types to show, with commas between them. [default: all]")
+    @Option(help: "The event types to show, comma-separated. [default: all]")
     var types: String?
 
-    @Option(help: "The version of the API that the server's SDK has. [default: the newest]")
+    @Option(help: "The API version of your server's SDK. [default: the newest]")
     var apiVersion: String?
 
-    @Option(help: "End after so many events.")
+    @Option(help: "The number of events after which the command exits.")
     var count: Int?
 
     @OptionGroup var merchant: MerchantOption
@@ -107,7 +107,7 @@ struct EventsListenCommand: ParsableCommand {
         let secret = "whsec_" + Base62.random(32, from: SystemRandom())
         var last = try page([("limit", "1")]).data.first?.id
         if target != nil { output.tellProgress("Signing secret: \(secret)") }
-        output.tellProgress("Waiting for events; Ctrl-C ends it.")
+        output.tellProgress("Waiting for events. Press Ctrl-C to stop.")
         var shown = 0
         while count.map({ shown < $0 }) ?? true {
             let filter = types.map { types in
@@ -135,7 +135,8 @@ struct EventsListenCommand: ParsableCommand {
         let answer = try merchant.call("GET", "/v1/events", parameters, version: apiVersion)
         guard let page = JSON.decode(Page.self, answer) else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         return page
     }
@@ -168,7 +169,7 @@ struct EventsResendCommand: ParsableCommand {
     @Argument(help: "The event: evt_…")
     var event: String
 
-    @Option(help: "The endpoint: we_…")
+    @Option(help: "The webhook endpoint: we_…")
     var endpoint: String
 
     @OptionGroup var merchant: MerchantOption

@@ -39,7 +39,8 @@ extension MerchantOption {
         guard let object = JSON.decode(Object.self, try call(method, path, parameters + more))
         else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         return object
     }

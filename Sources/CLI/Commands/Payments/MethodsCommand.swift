@@ -17,7 +17,8 @@ struct MethodsCommand: ParsableCommand {
 
     struct List: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "list", abstract: "List the methods, and whether a link serves each.",
+            commandName: "list",
+            abstract: "List the payment methods, and whether a link supports each.",
             discussion: """
                 EXAMPLE:
                   sunny methods list --dir /tmp/shop
@@ -31,7 +32,7 @@ struct MethodsCommand: ParsableCommand {
 
     struct Enable: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "enable", abstract: "Offer methods in new payments.",
+            commandName: "enable", abstract: "Offer payment methods in new payments.",
             discussion: """
                 EXAMPLE:
                   sunny methods enable pix --dir /tmp/shop
@@ -45,7 +46,7 @@ struct MethodsCommand: ParsableCommand {
     struct Disable: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "disable",
-            abstract: "Stop offering methods. Payments that are under way go on.",
+            abstract: "Stop offering payment methods. Payments in progress continue.",
             discussion: """
                 EXAMPLE:
                   sunny methods disable pix --dir /tmp/shop
@@ -57,7 +58,7 @@ struct MethodsCommand: ParsableCommand {
     }
 
     struct Change: ParsableArguments {
-        @Argument(help: "Types of the API, such as pix.")
+        @Argument(help: "The payment method types, such as pix or sepa_debit.")
         var methods: [String]
 
         @OptionGroup var merchant: MerchantOption
@@ -99,7 +100,8 @@ struct MethodsCommand: ParsableCommand {
             let value = all.first, let id = value["id"].text
         else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         return (id, value)
     }

@@ -5,7 +5,8 @@ private let settingsPath = "/v1/offline_settings"
 
 struct OfflineCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "offline", abstract: "Set a merchant's terms for offline payments.",
+        commandName: "offline",
+        abstract: "Set a merchant's terms for offline payments (store and forward).",
         discussion: """
             EXAMPLE:
               sunny offline limit usd --max-amount 5000 --max-sum 100000 --dir /tmp/shop
@@ -16,7 +17,8 @@ struct OfflineCommand: ParsableCommand {
 
     struct Show: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "show", abstract: "Show the terms, and the payments that wait for a link.",
+            commandName: "show",
+            abstract: "Show the offline terms, and the total of the queued payments.",
             discussion: """
                 EXAMPLE:
                   sunny offline show --dir /tmp/shop
@@ -33,19 +35,20 @@ struct OfflineCommand: ParsableCommand {
 
     struct Limit: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "limit", abstract: "Set or remove the limits of a currency.",
+            commandName: "limit", abstract: "Set or remove the offline limits of a currency.",
             discussion: """
                 EXAMPLE:
                   sunny offline limit usd --max-amount 5000 --max-sum 100000 --dir /tmp/shop
                 """)
 
-        @Argument(help: "The currency's code.")
+        @Argument(help: "The currency, as an ISO 4217 code.")
         var currency: String
 
         @Option(help: "The largest payment, in minor units.")
         var maxAmount: Int64?
 
-        @Option(help: "The largest sum in one queue, in minor units.")
+        @Option(
+            help: "The largest total in the gateway's queue or in one device's, in minor units.")
         var maxSum: Int64?
 
         @Flag(help: "Take no offline payments in this currency.")
@@ -81,13 +84,17 @@ struct OfflineCommand: ParsableCommand {
                   sunny offline enable --accept-liability --max-age 2h --dir /tmp/shop
                 """)
 
-        @Flag(help: "The merchant bears the loss if an issuer declines later.")
+        @Flag(help: "Agree that the merchant bears the loss if an issuer declines later.")
         var acceptLiability = false
 
-        @Option(help: "The time after which a payment that still waits fails, such as 2h.")
+        @Option(help: "The time after which a queued payment fails, such as 2h.")
         var maxAge: DurationArgument?
 
-        @Flag(inversion: .prefixedNo, help: "Whether the gateway defers too, or only devices sell.")
+        @Flag(
+            inversion: .prefixedNo,
+            help: """
+                Let the gateway queue payments too. Otherwise only devices take offline payments.
+                """)
         var deferPayments: Bool?
 
         @OptionGroup var merchant: MerchantOption
@@ -115,7 +122,7 @@ struct OfflineCommand: ParsableCommand {
     struct Disable: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "disable",
-            abstract: "Refuse new offline payments, also the sales in devices' queues.",
+            abstract: "Reject new offline payments, including sales that devices have queued.",
             discussion: """
                 EXAMPLE:
                   sunny offline disable --dir /tmp/shop
@@ -156,7 +163,7 @@ private struct OfflineReport: Codable {
             lines.append("  \(currency): up to \(limit.maxAmount) each, \(limit.maxSum) in a queue")
         }
         if limits.isEmpty { lines.append("  no currency has limits: sunny offline limit --help") }
-        lines.append("  they expire after \(maxAgeSeconds) s")
+        lines.append("  queued payments expire after \(maxAgeSeconds) s")
         let sums = waiting.sums.sorted { $0.key < $1.key }.map { ", \($0.value) \($0.key)" }
         lines.append("  waiting: \(waiting.count)" + sums.joined())
         return lines.joined(separator: "\n")

@@ -15,16 +15,16 @@ struct PayCommand: ParsableCommand {
             Exit code 1 when the card is declined.
             """)
 
-    @Option(help: "In the currency's smallest unit.")
+    @Option(help: "The amount, in the currency's smallest unit.")
     var amount: Int64
 
-    @Option(help: "Three letters of ISO 4217.")
+    @Option(help: "The currency, as an ISO 4217 code.")
     var currency = "usd"
 
     @Option(help: "A test card: its number, or a token such as pm_card_visa.")
     var card = "pm_card_visa"
 
-    @Flag(help: "Only hold the money; the API's capture takes it.")
+    @Flag(help: "Only authorize the payment. Capture it later through the API.")
     var hold = false
 
     @OptionGroup var merchant: MerchantOption
@@ -63,7 +63,8 @@ struct PayCommand: ParsableCommand {
             ] + method)
         guard let payment = JSON.decode(ShownPayment.self, answer) else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         output.tell(
             Report(

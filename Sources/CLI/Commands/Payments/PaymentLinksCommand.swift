@@ -5,7 +5,7 @@ import ConfigText
 
 struct PaymentLinksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "payment-links", abstract: "Make addresses at which customers pay.",
+        commandName: "payment-links", abstract: "Create, list and deactivate payment links.",
         discussion: """
             EXAMPLE:
               sunny payment-links create --name "Yoga class" --amount 1500 --dir /tmp/shop
@@ -61,36 +61,37 @@ private struct PaymentLinkReport: Encodable {
 
 struct PaymentLinksCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Make a link that any number of customers can pay.",
+        commandName: "create",
+        abstract: "Create a payment link that any number of customers can pay.",
         discussion: """
             EXAMPLE:
               sunny payment-links create --name "Yoga class" --amount 1500 --currency eur \
             --dir /tmp/shop
               sunny payment-links create --price price_1a0… --dir /tmp/shop
 
-            The link has the address at which this command reaches the node. Its path works at \
-            every node, under any name that customers reach.
+            The link's URL has the address at which this command reaches the node. The same path \
+            works at every node, and under any host name that customers can reach.
             """)
 
-    @Option(help: "A stored price: price_…, in the place of --name and --amount.")
+    @Option(help: "An existing price (price_…), instead of --name and --amount.")
     var price: String?
 
-    @Option(help: "What customers pay for.")
+    @Option(help: "The name of the product.")
     var name: String?
 
-    @Option(help: "The price of one, in the currency's smallest unit.")
+    @Option(help: "The unit price, in the currency's smallest unit.")
     var amount: Int64?
 
-    @Option(help: "Three letters of ISO 4217. [default: usd]")
+    @Option(help: "The currency, as an ISO 4217 code. [default: usd]")
     var currency: String?
 
-    @Option(help: "How many each customer buys.")
+    @Option(help: "The quantity that each customer buys.")
     var quantity: Int64 = 1
 
-    @Option(help: "A line below the name.")
+    @Option(help: "A description that customers see below the name.")
     var description: String?
 
-    @Option(help: "The page that customers go to after paying. [default: a receipt]")
+    @Option(help: "The URL to which customers are redirected after paying. [default: a receipt]")
     var redirect: String?
 
     @Option(help: "Payment methods, such as pix,card. [default: those that are switched on]")
@@ -101,11 +102,11 @@ struct PaymentLinksCreateCommand: ParsableCommand {
 
     func validate() throws {
         guard price != nil || name != nil && amount != nil else {
-            throw ValidationError("name what is sold: --price, or --name and --amount")
+            throw ValidationError("give --price, or both --name and --amount")
         }
         guard price == nil || (name ?? currency ?? description) == nil && amount == nil else {
             throw ValidationError(
-                "--price has its own --name, --amount, --currency and --description: leave them out"
+                "--price cannot be combined with --name, --amount, --currency or --description"
             )
         }
     }
@@ -133,7 +134,7 @@ struct PaymentLinksCreateCommand: ParsableCommand {
 
 struct PaymentLinksListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List a merchant's links, newest first.",
+        commandName: "list", abstract: "List a merchant's payment links, newest first.",
         discussion: """
             EXAMPLE:
               sunny payment-links list --dir /tmp/shop
@@ -152,23 +153,24 @@ struct PaymentLinksListCommand: ParsableCommand {
         output.tell(
             Report(links: links),
             links.isEmpty
-                ? "No links yet: sunny payment-links create makes one."
+                ? "No payment links yet. Create one with sunny payment-links create."
                 : links.map(\.text).joined(separator: "\n"))
     }
 }
 
 struct PaymentLinksDeactivateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "deactivate", abstract: "Stop taking payments at a link.",
+        commandName: "deactivate",
+        abstract: "Deactivate a payment link, so that it takes no more payments.",
         discussion: """
             EXAMPLE:
               sunny payment-links deactivate plink_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The link: plink_…")
+    @Argument(help: "The payment link: plink_…")
     var link: String
 
-    @Option(help: "What its page says from now on.")
+    @Option(help: "The message that the deactivated link's page shows.")
     var message: String?
 
     @OptionGroup var merchant: MerchantOption

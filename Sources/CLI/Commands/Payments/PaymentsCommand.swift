@@ -28,10 +28,10 @@ struct PaymentsListCommand: ParsableCommand {
               sunny payments list --limit 20 --dir /tmp/shop
             """)
 
-    @Option(help: "How many, 1 to 100.")
+    @Option(help: "The number of payments to list, 1 to 100.")
     var limit = 10
 
-    @Option(help: "Those before this payment in time.")
+    @Option(help: "A payment's id (pi_…). The list continues with the payments older than it.")
     var after: String?
 
     @OptionGroup var merchant: MerchantOption
@@ -71,7 +71,7 @@ struct PaymentsListCommand: ParsableCommand {
 
 struct PaymentsShowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show a payment, as the API does.",
+        commandName: "show", abstract: "Print a payment as the API's JSON object.",
         discussion: """
             EXAMPLE:
               sunny payments show pi_1a0… --dir /tmp/shop
@@ -86,7 +86,8 @@ struct PaymentsShowCommand: ParsableCommand {
     func run() throws {
         guard PaymentID(payment) != nil else {
             throw CommandFailure(
-                .usage, "\(payment) is not a payment", remedy: "sunny payments list shows them")
+                .usage, "\(payment) is not a payment",
+                remedy: "sunny payments list shows the payments")
         }
         let answer = try merchant.call(
             "GET", "/v1/payment_intents/\(payment)", [("expand[]", "latest_charge")])
@@ -96,26 +97,26 @@ struct PaymentsShowCommand: ParsableCommand {
 
 struct PaymentsExplainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Tell all that happened to a payment.",
+        commandName: "explain", abstract: "Show the full history of a payment.",
         discussion: """
             EXAMPLE:
               sunny payments explain pi_1a0… --dir /tmp/shop
               sunny payments explain --amount 1099 --dir /tmp/shop
               sunny payments explain --metadata order=17 --admin 127.0.0.1:8081
 
-            With its messages to the acquirer, the reasons for that acquirer, and times of the \
-            cluster. A charge or a refund names its payment too, and so does the id of a request \
-            that changed it in the last 30 days. Searches go through all payments of the node, and \
-            show the 20 newest.
+            The history has the messages to the acquirer, the reasons for the routing, and the \
+            cluster's timestamps. You can also give the id of a charge, of a refund, or of a \
+            request that changed the payment in the last 30 days. --amount and --metadata search \
+            all payments of the node, and show the 20 newest matches.
             """)
 
     @Argument(help: "A payment, charge, refund or request: pi_…, ch_…, re_…, req_…")
     var id: String?
 
-    @Option(help: "Payments of this amount, in the smallest unit.")
+    @Option(help: "The amount to search for, in the currency's smallest unit.")
     var amount: Int64?
 
-    @Option(help: "Payments with this metadata: KEY=VALUE.")
+    @Option(help: "The metadata to search for: KEY=VALUE.")
     var metadata: String?
 
     @OptionGroup var node: AdminOption
@@ -123,7 +124,7 @@ struct PaymentsExplainCommand: ParsableCommand {
 
     func validate() throws {
         guard [id, amount.map { "\($0)" }, metadata].count(where: { $0 != nil }) == 1 else {
-            throw ValidationError("name a payment, or --amount, or --metadata")
+            throw ValidationError("give exactly one of an id, --amount and --metadata")
         }
         guard metadata?.contains("=") != false else {
             throw ValidationError("--metadata takes KEY=VALUE")
@@ -137,7 +138,8 @@ struct PaymentsExplainCommand: ParsableCommand {
         let found: PaymentStories = try node.page("payment?\(query)")
         guard !found.payments.isEmpty else {
             throw CommandFailure(
-                .usage, "there is no such payment", remedy: "sunny payments list shows them")
+                .usage, "there is no such payment", remedy: "sunny payments list shows the payments"
+            )
         }
         output.tell(
             found.payments, found.payments.map(Self.text).joined(separator: "\n\n"))
@@ -149,7 +151,7 @@ struct PaymentsExplainCommand: ParsableCommand {
             table.add(step.at, step.what)
             for line in step.details ?? [] { table.add("", "  " + line) }
         }
-        let cut = payment.isCut ? "\nEarlier steps are not known any more." : ""
+        let cut = payment.isCut ? "\nEarlier steps are no longer stored." : ""
         return """
             \(payment.id)  \(payment.amount) \(payment.currency)  \(payment.status)  \
             of \(payment.merchant), \(payment.isLive ? "live" : "test") mode

@@ -5,7 +5,8 @@ import ConfigText
 
 struct PricesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "prices", abstract: "Keep the prices of a merchant's products.",
+        commandName: "prices",
+        abstract: "Create, list and archive the prices of a merchant's products.",
         discussion: """
             EXAMPLE:
               sunny prices create --product prod_1a0… --amount 1500 --dir /tmp/shop
@@ -24,10 +25,10 @@ struct PricesCommand: ParsableCommand {
         @Option(help: "The product's id.")
         var product: String
 
-        @Option(help: "The price of one, in the currency's smallest unit.")
+        @Option(help: "The unit price, in the currency's smallest unit.")
         var amount: Int64
 
-        @Option(help: "Three letters of ISO 4217.")
+        @Option(help: "The currency, as an ISO 4217 code.")
         var currency = "usd"
 
         @Option(help: "A name that customers do not see.")
@@ -36,7 +37,7 @@ struct PricesCommand: ParsableCommand {
         @Option(help: "A key by which a shop finds the price.")
         var lookupKey: String?
 
-        @Flag(help: "Take the lookup key from the price that has it.")
+        @Flag(help: "Move the lookup key to this price from the price that has it now.")
         var transferLookupKey = false
 
         @OptionGroup var merchant: MerchantOption
@@ -62,10 +63,10 @@ struct PricesCommand: ParsableCommand {
                   sunny prices list --dir /tmp/shop
                 """)
 
-        @Option(help: "Only those of this product.")
+        @Option(help: "A product's id. Lists only that product's prices.")
         var product: String?
 
-        @Flag(help: "List the archived ones instead.")
+        @Flag(help: "List the archived prices instead.")
         var archived = false
 
         @OptionGroup var merchant: MerchantOption
@@ -82,7 +83,8 @@ struct PricesCommand: ParsableCommand {
 
     struct Archive: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "archive", abstract: "Stop selling at a price.",
+            commandName: "archive",
+            abstract: "Archive a price, so that new purchases cannot use it.",
             discussion: """
                 EXAMPLE:
                   sunny prices archive price_1a0… --dir /tmp/shop
@@ -91,7 +93,7 @@ struct PricesCommand: ParsableCommand {
         @Argument(help: "The price: price_…")
         var price: String
 
-        @Flag(help: "Sell at it again.")
+        @Flag(help: "Make the archived price active again.")
         var undo = false
 
         @OptionGroup var merchant: MerchantOption

@@ -5,7 +5,7 @@ import ConfigText
 
 struct ProductsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "products", abstract: "Keep the things that a merchant sells.",
+        commandName: "products", abstract: "Create, list and archive a merchant's products.",
         discussion: """
             EXAMPLE:
               sunny products create --name "Yoga class" --amount 1500 --dir /tmp/shop
@@ -15,7 +15,7 @@ struct ProductsCommand: ParsableCommand {
 
     struct Create: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "create", abstract: "Make a product, and its default price.",
+            commandName: "create", abstract: "Create a product and its default price.",
             discussion: """
                 EXAMPLE:
                   sunny products create --name Mug --amount 1200 --currency eur --dir /tmp/shop
@@ -27,10 +27,10 @@ struct ProductsCommand: ParsableCommand {
         @Option(help: "The default price, in the currency's smallest unit. [default: no price]")
         var amount: Int64?
 
-        @Option(help: "Three letters of ISO 4217.")
+        @Option(help: "The currency, as an ISO 4217 code.")
         var currency = "usd"
 
-        @Option(help: "A line below the name.")
+        @Option(help: "A description that customers see below the name.")
         var description: String?
 
         @Option(help: "An id of your choice. [default: prod_…]")
@@ -60,7 +60,7 @@ struct ProductsCommand: ParsableCommand {
                   sunny products list --dir /tmp/shop
                 """)
 
-        @Flag(help: "List the archived ones instead.")
+        @Flag(help: "List the archived products instead.")
         var archived = false
 
         @OptionGroup var merchant: MerchantOption
@@ -77,7 +77,7 @@ struct ProductsCommand: ParsableCommand {
 
     struct Archive: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "archive", abstract: "Stop selling a product.",
+            commandName: "archive", abstract: "Archive a product, so that it is no longer sold.",
             discussion: """
                 EXAMPLE:
                   sunny products archive prod_1a0… --dir /tmp/shop
@@ -86,7 +86,7 @@ struct ProductsCommand: ParsableCommand {
         @Argument(help: "The product's id.")
         var product: String
 
-        @Flag(help: "Sell it again.")
+        @Flag(help: "Make the archived product active again.")
         var undo = false
 
         @OptionGroup var merchant: MerchantOption

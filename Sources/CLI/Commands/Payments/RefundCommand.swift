@@ -31,7 +31,8 @@ struct RefundCommand: ParsableCommand {
     @Option(help: "The reason for the refund.")
     private var reason: Reason?
 
-    @Option(help: "Your own name for this refund. [default: made of the id and the amount]")
+    @Option(
+        help: "The idempotency key of this refund. [default: derived from the id and the amount]")
     var idempotencyKey: String?
 
     @OptionGroup var merchant: MerchantOption
@@ -70,7 +71,8 @@ struct RefundCommand: ParsableCommand {
         let answer = try send()
         guard let made = JSON.decode(Refund.self, answer.body) else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         output.tell(
             Report(

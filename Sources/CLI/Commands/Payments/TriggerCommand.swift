@@ -5,7 +5,8 @@ import ConfigText
 
 struct TriggerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "trigger", abstract: "Bring about an event, with real requests in test mode.",
+        commandName: "trigger",
+        abstract: "Trigger a webhook event by making API requests in test mode.",
         discussion: """
             EXAMPLE:
               sunny trigger payment_intent.succeeded --dir /tmp/shop
@@ -96,7 +97,7 @@ struct TriggerCommand: ParsableCommand {
         guard let recipe = Self.recipes.first(where: { $0.event == event }) else {
             let names = Self.recipes.map(\.event)
             throw CommandFailure(
-                .usage, "\(event) cannot be brought about",
+                .usage, "\(event) cannot be triggered",
                 remedy: Spelling.nearest(to: event, among: names).map { "did you mean \($0)?" }
                     ?? "sunny trigger --help lists the events")
         }
@@ -122,6 +123,6 @@ struct TriggerCommand: ParsableCommand {
         }
         output.tell(
             Report(event: event, objects: objects),
-            "\(event) happened: \(objects.joined(separator: ", "))")
+            "\(event) was triggered: \(objects.joined(separator: ", "))")
     }
 }

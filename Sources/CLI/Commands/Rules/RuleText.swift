@@ -36,7 +36,7 @@ enum RuleText {
         guard let bytes = Files.read(path) else {
             throw CommandFailure(
                 .usage, "the file cannot be read", at: path,
-                remedy: "name a text file with one rule a line")
+                remedy: "name a text file with one rule per line")
         }
         let lines = try ConfigurationText.read(bytes, file: path)
             .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
@@ -64,7 +64,8 @@ enum RuleText {
     ) throws(CommandFailure) -> Answer {
         guard let answer = JSON.decode(type, bytes) else {
             throw CommandFailure(
-                .unavailable, "this is not the API of a node", remedy: "name its API port")
+                .unavailable, "the response is not from Sunny's API",
+                remedy: "give --api the address of a node's API")
         }
         return answer
     }

@@ -49,7 +49,7 @@ private struct RuleList: Encodable {
 
     var text: String {
         rules.isEmpty
-            ? "No rules: sunny rules add makes one." : rules.map(\.text).joined(separator: "\n")
+            ? "No rules. Add one with sunny rules add." : rules.map(\.text).joined(separator: "\n")
     }
 
     var warning: String? { RuleText.warning(rules.flatMap(\.warningLines)) }
@@ -57,7 +57,7 @@ private struct RuleList: Encodable {
 
 struct RulesListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the rules of the key's merchant and mode.",
+        commandName: "list", abstract: "List the fraud rules of the API key's merchant and mode.",
         discussion: """
             EXAMPLE:
               sunny rules list --dir /tmp/shop
@@ -74,13 +74,14 @@ struct RulesListCommand: ParsableCommand {
 
 struct RulesAddCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Add a rule, which holds from the next payment on.",
+        commandName: "add", abstract: "Add a fraud rule. It applies from the next payment.",
         discussion: """
             EXAMPLE:
               sunny rules add "Block if :cvc_check: = 'fail'" --dir /tmp/shop
             """)
 
-    @Argument(help: "Allow, Block, Review or Request 3D Secure; if; and a condition.")
+    @Argument(
+        help: "The rule: ACTION if CONDITION. Actions: Allow, Block, Review, Request 3D Secure.")
     var rule: String
 
     @OptionGroup var merchant: MerchantOption
@@ -102,7 +103,9 @@ struct RulesSetCommand: ParsableCommand {
               sunny rules set rules.txt --dir /tmp/shop
             """)
 
-    @Argument(help: "One rule a line; lines that begin with # are comments.", completion: .file())
+    @Argument(
+        help: "A file with one rule per line. Lines that begin with # are comments.",
+        completion: .file())
     var file: String
 
     @OptionGroup var merchant: MerchantOption
@@ -145,7 +148,9 @@ struct RulesCheckCommand: ParsableCommand {
               sunny rules check rules.txt
             """)
 
-    @Argument(help: "One rule a line; lines that begin with # are comments.", completion: .file())
+    @Argument(
+        help: "A file with one rule per line. Lines that begin with # are comments.",
+        completion: .file())
     var file: String
 
     @OptionGroup var output: OutputOption
@@ -166,7 +171,7 @@ struct RulesCheckCommand: ParsableCommand {
 
 struct RulesAttributesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "attributes", abstract: "List the attributes that rules can name.",
+        commandName: "attributes", abstract: "List the attributes that rules can use.",
         discussion: """
             EXAMPLE:
               sunny rules attributes

@@ -3,19 +3,22 @@ import CommandKit
 
 struct RulesTestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "test", abstract: "Count the past charges that a rule would have matched.",
+        commandName: "test",
+        abstract: "Backtest a rule: count the past charges that it would have matched.",
         discussion: """
             EXAMPLE:
               sunny rules test "Block if :declined_charges_per_card_number_daily: > 3" \
             --dir /tmp/shop
 
-            Each charge is seen with the features and the score that it had. Nothing is changed.
+            The test uses the attributes and the risk score that each charge had at the time. It \
+            changes nothing.
             """)
 
-    @Argument(help: "Allow, Block, Review or Request 3D Secure; if; and a condition.")
+    @Argument(
+        help: "The rule: ACTION if CONDITION. Actions: Allow, Block, Review, Request 3D Secure.")
     var rule: String
 
-    @Option(help: "Stop once so many of the newest charges are tested.")
+    @Option(help: "The number of charges after which the test stops. It begins with the newest.")
     var limit: Int64 = 100_000
 
     @OptionGroup var merchant: MerchantOption
@@ -39,8 +42,10 @@ struct RulesTestCommand: ParsableCommand {
             }
             let head =
                 "The rule matches \(matched.values.reduce(0, &+)) of "
-                + "\(next == nil ? "all" : "the newest") \(testedCount) charges:"
-            let tail = examples.isEmpty ? [] : ["The newest: \(examples.joined(separator: " "))"]
+                + "\(next == nil ? "all" : "the newest") \(testedCount) "
+                + "charge\(testedCount == 1 ? "" : "s"):"
+            let tail =
+                examples.isEmpty ? [] : ["The newest matches: \(examples.joined(separator: " "))"]
             return ([head] + rows + tail).joined(separator: "\n")
         }
     }

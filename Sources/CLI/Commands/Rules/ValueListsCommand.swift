@@ -7,7 +7,8 @@ import Requests
 
 struct ValueListsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lists", abstract: "Keep the lists of values that rules name as @alias.",
+        commandName: "lists",
+        abstract: "Manage value lists, such as block lists, which rules refer to as @alias.",
         discussion: """
             EXAMPLE:
               sunny rules lists create blocked --type email --dir /tmp/shop
@@ -31,7 +32,7 @@ struct ValueListsCommand: ParsableCommand {
                 let lines = lists.map(\.text).joined(separator: "\n")
                 return output.tell(
                     ["lists": lists],
-                    lists.isEmpty ? "No lists: sunny rules lists create makes one." : lines)
+                    lists.isEmpty ? "No lists. Create one with sunny rules lists create." : lines)
             }
             let list = try merchant.list(alias)
             let items: [ShownItem] = try merchant.all(ShownItem.url, [("value_list", list.id)])
@@ -54,8 +55,8 @@ struct ValueListsCommand: ParsableCommand {
         @Argument(help: "The list's name in rules, without the @.") var alias: String
         @Option(
             help: """
-                string, case_sensitive_string, country, email, ip_address, customer_id, \
-                card_fingerprint or sepa_debit_fingerprint.
+                The type of the values: string, case_sensitive_string, country, email, ip_address, \
+                customer_id, card_fingerprint or sepa_debit_fingerprint.
                 """)
         var type = "string"
         @OptionGroup var merchant: MerchantOption
@@ -71,7 +72,8 @@ struct ValueListsCommand: ParsableCommand {
 
     struct Delete: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "delete", abstract: "Delete a list that no rule names, with its values.",
+            commandName: "delete",
+            abstract: "Delete a list and its values, if no rule uses the list.",
             discussion: "EXAMPLE:\n  sunny rules lists delete blocked --dir /tmp/shop")
 
         @Argument(help: "The list's alias.") var alias: String
@@ -87,23 +89,24 @@ struct ValueListsCommand: ParsableCommand {
 
     struct Add: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "add", abstract: "Add values to a list; those that it has are skipped.",
+            commandName: "add", abstract: "Add values to a list, skipping duplicates.",
             discussion: """
                 EXAMPLE:
                   sunny rules lists add blocked eve@example.com --dir /tmp/shop
                   sunny rules lists add blocked --file fraud.csv --column email --dir /tmp/shop
 
-                Quotes around a value are dropped, and the name in front of an e-mail address. If \
-                one value is not of the list's type, none is added.
+                The command removes quotes around a value, and the display name before an e-mail \
+                address. If one value is not of the list's type, none is added.
                 """)
 
         @Argument(help: "The list's alias.") var alias: String
         @Argument(help: "The values.") var values: [String] = []
         @Option(
-            help: "A file with one value a line, or CSV; - for standard input.", completion: .file()
+            help: "A file with one value per line, or a CSV file; - for standard input.",
+            completion: .file()
         )
         var file: String?
-        @Option(help: "The heading of the values in a CSV file.") var column: String?
+        @Option(help: "The heading of the CSV column that has the values.") var column: String?
         @OptionGroup var merchant: MerchantOption
         @OptionGroup var output: OutputOption
 
@@ -176,7 +179,7 @@ struct ValueListsCommand: ParsableCommand {
             guard let item = items.first(where: { $0.value == value }) else {
                 throw CommandFailure(
                     .usage, "no such value", at: "@\(list.alias)",
-                    remedy: "sunny rules lists show \(list.alias) has its values")
+                    remedy: "sunny rules lists show \(list.alias) prints the list's values")
             }
             try merchant.call("DELETE", "\(ShownItem.url)/\(item.id)")
             output.tell(["removed": item.id], "removed from @\(list.alias)")
@@ -230,7 +233,8 @@ extension MerchantOption {
         let lists: [ShownList] = try all(ShownList.url, [("alias", "\(alias.drop { $0 == "@" })")])
         guard let list = lists.first else {
             throw CommandFailure(
-                .usage, "no such list", at: alias, remedy: "sunny rules lists show has all of them")
+                .usage, "no such list", at: alias, remedy: "sunny rules lists show prints all lists"
+            )
         }
         return list
     }

@@ -17,9 +17,9 @@ struct LogsCommand: ParsableCommand {
 
     @Argument(help: "The nodes. [default: all]")
     var names: [String] = []
-    @Flag(name: .shortAndLong, help: "Go on with new lines, until Ctrl-C.")
+    @Flag(name: .shortAndLong, help: "Keep printing new lines until you press Ctrl-C.")
     var follow = false
-    @Option(help: "How many past lines of each node, 1 to 10000.")
+    @Option(help: "The number of past lines per node, 1 to 10000.")
     var tail = 50
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -43,7 +43,7 @@ struct LogsCommand: ParsableCommand {
         guard let silent = members.first(where: { last[$0.name] == nil }) else { return }
         throw CommandFailure(
             .unavailable, "\(silent.name) does not answer",
-            remedy: "is it running, with this release? sunny cluster status")
+            remedy: "check with sunny cluster status that the node is running this release")
     }
 
     private func read(_ name: String, after last: inout LogPage?) -> [LogLine] {
@@ -56,7 +56,7 @@ struct LogsCommand: ParsableCommand {
                 continue
             }
             if page.lostCount > 0 {
-                Console.complain("sunny: \(page.lostCount) lines of \(name) were missed")
+                Console.complain("sunny: missed \(page.lostCount) of the log lines of \(name)")
             }
             lines += page.lines
             (last, next) = (page, page.next)

@@ -5,7 +5,7 @@ import Glibc
 
 struct TopCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "top", abstract: "Show the load of each node, over two seconds.",
+        commandName: "top", abstract: "Show each node's load, measured over two seconds.",
         discussion: """
             EXAMPLE:
               sunny top --admin 127.0.0.1:8081
