@@ -62,7 +62,7 @@ def ids(session: Session, path: str) -> list[str]:
 def test_pages_have_each_merchant_once(shops: Shops, console: OperatorConsole) -> None:
     session = console.sign_in()
     listed = ids(session, "merchant-list?search=")
-    everyone = operate(shops.paid.demo, "merchants", "list")["merchants"]
+    everyone = operate(shops.paid.demo, "merchants", "list")
     assert sorted(listed) == sorted(merchant["id"] for merchant in everyone)
     assert ids(session, "payout-overview?mode=test") == listed
 
@@ -91,7 +91,9 @@ def test_held_and_failed_payouts_have_reasons(shops: Shops, console: OperatorCon
 
 def test_a_merchants_payouts_are_paged(shops: Shops, console: OperatorConsole) -> None:
     merchant = Merchant(shops.paid.demo, "manual")
-    merchant.pay(9000, "bypassPending")
+    merchant.pay(9000)
+    advance(merchant.demo, 3)
+    eventually(lambda: merchant.balance()[1] > 0)
     made = [merchant.v1.payouts.create({"amount": 100, "currency": "usd"}).id for _ in range(31)]
     found = pages(console.sign_in(), f"payout-list?mode=test&merchant={merchant.id}", "payouts")
     assert [len(page) for page in found] == [30, 1]
