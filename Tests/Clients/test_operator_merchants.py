@@ -25,12 +25,14 @@ class Shops(NamedTuple):
     paid: Merchant
     failed: Merchant
     held: Merchant
+    manual: Merchant
 
 
 @pytest.fixture(scope="module")
 def shops(own_demo: Demo) -> Shops:
     """Behind a page of newer merchants."""
-    made = Shops(*(Merchant(own_demo) for _ in range(3)))
+    made = Shops(*(Merchant(own_demo) for _ in range(3)), Merchant(own_demo, "manual"))
+    made.manual.pay(9000)
     made.failed.plan("--account", CLOSED_ACCOUNT, "--holder", "Shop")
     made.paid.pay(5000)
     made.failed.pay(7000)
@@ -90,9 +92,7 @@ def test_held_and_failed_payouts_have_reasons(shops: Shops, console: OperatorCon
 
 
 def test_a_merchants_payouts_are_paged(shops: Shops, console: OperatorConsole) -> None:
-    merchant = Merchant(shops.paid.demo, "manual")
-    merchant.pay(9000)
-    advance(merchant.demo, 3)
+    merchant = shops.manual
     eventually(lambda: merchant.balance()[1] > 0)
     made = [merchant.v1.payouts.create({"amount": 100, "currency": "usd"}).id for _ in range(31)]
     found = pages(console.sign_in(), f"payout-list?mode=test&merchant={merchant.id}", "payouts")

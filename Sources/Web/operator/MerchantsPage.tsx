@@ -87,7 +87,8 @@ export function MerchantsPage(): JSX.Element {
 function Details({ merchant }: { merchant: Merchant }): JSX.Element {
   const { line1, line2, postal_code, city, state } = merchant.address ?? {};
   const points = merchant.conversion_basis_points;
-  const limit = (count?: number): string => (count === undefined ? "Default" : formatCount(count));
+  const limit = (count: number | undefined, unit: string): string =>
+    (count === undefined ? "Default" : `${formatCount(count)} ${unit}`);
   const overdraft = (text: string): string => (text === "none" ? "No limit" : text.toUpperCase());
   return (
     <div className="columns">
@@ -115,20 +116,20 @@ function Details({ merchant }: { merchant: Merchant }): JSX.Element {
           ]}
         />
       </Card>
-      <Card title="Limits" lead="Refunds may take a balance this many minor units below zero.">
+      <Card title="Overdraft limits" lead="Refunds may overdraw a balance by so many minor units.">
         <Facts
           facts={[
-            ["Live balance", overdraft(merchant.live_balance_limit)],
-            ["Test balance", overdraft(merchant.test_balance_limit)],
+            ["Live mode", overdraft(merchant.live_balance_limit)],
+            ["Test mode", overdraft(merchant.test_balance_limit)],
           ]}
         />
       </Card>
       <Card title="Rate limits">
         <Facts
           facts={[
-            ["Requests per key and second", limit(merchant.key_requests)],
-            ["Declines per card and hour", limit(merchant.card_declines)],
-            ["Declines per IP and hour", limit(merchant.address_declines)],
+            ["Per API key", limit(merchant.key_requests, "requests a second")],
+            ["Per card", limit(merchant.card_declines, "declines an hour")],
+            ["Per IP address", limit(merchant.address_declines, "declines an hour")],
           ]}
         />
       </Card>

@@ -24,7 +24,7 @@ interface Overview {
 }
 
 const summary = ({ amount, currency, created }: Payout): string =>
-  `${formatAmount(amount, currency)} of ${formatDay(created)}`;
+  `${formatAmount(amount, currency)} (${formatDay(created)})`;
 
 function Problems({ plan, failed }: Row): JSX.Element {
   const lines = heldSentences(plan);
