@@ -107,11 +107,7 @@ def photograph(demo: Demo, into: Path) -> None:
     made = operate(demo, "merchants", "create", "--name", "Juniper Tea")
     v1 = stripe.StripeClient(made["secret_key"], base_addresses={"api": demo.base}).v1
     sell(v1)
-    # Text without coloured edges compresses better.
-    with (
-        running_browser("--disable-lcd-text") as browser,
-        visitor(browser, viewport=WINDOW, locale="en-US") as page,
-    ):
+    with running_browser() as browser, visitor(browser, viewport=WINDOW, locale="en-US") as page:
         show_console(page, demo, made["merchant"]["id"])
         save(page, into / "console.png")
         show_checkout(page, v1)
