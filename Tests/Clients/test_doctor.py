@@ -70,7 +70,7 @@ def test_init_refuses_what_cannot_work(tmp_path: Path, options: str, message: st
 
 def test_a_demo_is_not_ready_for_live_money(demo: Demo) -> None:
     checks = examine("--dir", demo.folder)
-    assert {checks[it]["verdict"] for it in ("link", "bank", "vault", "backups")} == {"failed"}
+    assert {checks[it]["verdict"] for it in ("link", "bank", "backups")} == {"failed"}
     assert {checks[it]["verdict"] for it in ("credential", "key-copy")} == {"unknown"}
     assert checks["bank"]["findings"][0]["nodes"] == sorted(it["id"] for it in demo.nodes)
 

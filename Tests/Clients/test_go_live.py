@@ -55,8 +55,10 @@ def test_empty_machines_reach_a_paid_live_payout(tmp_path: Path) -> None:
 
     assert "Payouts in live mode are daily." in printed
     assert json.loads(printed.splitlines()[-1]) == {"amount": 937, "status": "paid"}
-    shown = re.findall(r"(?ms)^```\n(.*?)^```", (ROOT / "docs" / PAGE).read_text())
-    for line in "".join(shown[1:]).splitlines():
+    blocks = re.findall(r"(?ms)^```(\w*)\n(.*?)^```", (ROOT / "docs" / PAGE).read_text())
+    # The first block without a language is the reader's own file.
+    _, *outputs = (text for language, text in blocks if not language)
+    for line in "".join(outputs).splitlines():
         assert line == "…" or line in printed.splitlines()
     assert re.findall(r"(?m)^warning +(\S+)", printed) == ["vault", "link"]
     [order] = (tmp_path / "srv/sunny/bank/sent").iterdir()

@@ -33,8 +33,8 @@ HOST_FOLDER = "/srv/sunny/acquirer"
 SHARE = f"ssh eu-1 install -d -m 2770 -g sunny {HOST_FOLDER}{{,/in,/out}}\n"
 SETTINGS = f"""
 sed -i -e '/^backup:/a \\  archive_interval: {ARCHIVE_SECONDS * 1000:.0f}ms' \\
-    -e '/mode: live/a \\    folder: {HOST_FOLDER}' \\
-    -e '/mode: live/a \\    echo_interval: 500ms' shop/*/node.yaml
+    -e '/^    mode: live/a \\    folder: {HOST_FOLDER}' \\
+    -e '/^    mode: live/a \\    echo_interval: 500ms' shop/*/node.yaml
 """
 
 
