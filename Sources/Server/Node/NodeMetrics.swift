@@ -151,6 +151,11 @@ package actor NodeMetrics: NodePart {
             "sunny_terminals_used_percent",
             "Use of the fullest terminal pool among the shards led here.",
             by: "link", backlog.terminalPercents)
+        await reportSearches(found)
+        await reportBackups(found, archiveLag: backlog.archiveLag)
+    }
+
+    private func reportSearches(_ found: MetricRegistry) async {
         let searches = await router.searchFigures()
         found.report(
             "sunny_search_index_bytes", "Memory of the search indexes, at the leader.",
@@ -159,6 +164,9 @@ package actor NodeMetrics: NodePart {
             "sunny_search_indexes_warming",
             "Search indexes that still lack older objects, at the leader.",
             searches.warmingCount)
+    }
+
+    private func reportBackups(_ found: MetricRegistry, archiveLag: Duration) async {
         guard node.backups.options != nil else { return }
         let last =
             await router.recordedBackups().map { $0.last?.stamp.seconds ?? 0 }.min() ?? now.seconds
@@ -168,7 +176,7 @@ package actor NodeMetrics: NodePart {
             await node.startGate.obstacle != nil)
         found.report(
             "sunny_archive_lag_seconds", "How long archiving has been failing.",
-            backlog.archiveLag.components.seconds)
+            archiveLag.components.seconds)
     }
 
     private func reportVault(_ found: MetricRegistry) async {
