@@ -33,6 +33,21 @@ final class PosixFileSystemTests {
         return stat(path, &status) == 0 ? status.st_mode & 0o777 : 0
     }
 
+    @Test("only a new folder of orders follows its parent's rights for the group")
+    func outbox() throws {
+        let files = PosixExchange()
+        try files.write([1], to: folder + "/private/out/order")
+        #expect(mode(folder + "/private/out") == 0o700)
+        #expect(chmod(folder, 0o775) == 0)
+        try files.write([1], to: folder + "/staged/order")
+        try files.move(folder + "/staged/order", to: folder + "/out/order")
+        #expect(mode(folder + "/staged") == 0o700)
+        #expect(mode(folder + "/out") == 0o770)
+        #expect(chmod(folder + "/out", 0o750) == 0)
+        try files.write([2], to: folder + "/out/next")
+        #expect(mode(folder + "/out") == 0o750)
+    }
+
     @Test("appended blocks read back, and the zeros ahead of them stay within the file")
     func appends() throws {
         let file = try disk.open(folder + "/log", create: true)

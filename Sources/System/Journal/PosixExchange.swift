@@ -36,7 +36,7 @@ public struct PosixExchange: FileExchange {
     }
 
     public func move(_ path: String, to target: String) throws(FileError) {
-        try disk.createDirectory(folder(of: target))
+        try createFolder(folder(of: target))
         if rename(path, target) != 0 {
             let code = errno
             guard try revision(of: path) == nil else { throw FileError("rename", path, code) }
@@ -49,9 +49,23 @@ public struct PosixExchange: FileExchange {
         path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
     }
 
+    /// A new `out` gets its parent's rights for the group, as the transfer program reads and
+    /// removes the orders there. All other folders are for the owner alone.
+    private func createFolder(_ path: String) throws(FileError) {
+        let isNewOutbox = path.hasSuffix("/out") && !disk.exists(path)
+        try disk.createDirectory(path)
+        var parent = stat()
+        guard isNewOutbox, stat(folder(of: path), &parent) == 0 else { return }
+        // The group may write to the parent, and so could put a link here.
+        let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+        guard descriptor >= 0 else { return }
+        defer { close(descriptor) }
+        fchmod(descriptor, 0o700 | (parent.st_mode & 0o2070))
+    }
+
     private func write(_ bytes: [UInt8], to path: String, replaces: Bool) throws(FileError) {
         let folder = folder(of: path)
-        try disk.createDirectory(folder)
+        try createFolder(folder)
         // Two leaders may write the same file.
         var template = Array("\(folder)/.partial-XXXXXX".utf8CString)
         let descriptor = mkstemp(&template)
