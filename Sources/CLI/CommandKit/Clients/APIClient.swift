@@ -61,6 +61,8 @@ package final class APIClient: Sendable {
                 let origin = LocalHTTP.origin(url, Self.silenceSeconds, tls: tls)
                 let answer = try origin.sendAndWait(request)
                 switch APIVerdict(answer, from: url, isLive: isLive) {
+                // A rate limit says nothing about an earlier try that may have arrived.
+                case .settled where inDoubt != nil && answer.status == 429: break
                 case .settled(let refusal):
                     current.store(index, ordering: .relaxed)
                     return Answer(
