@@ -408,7 +408,8 @@ func readsBank() throws {
     "A wrong bank is refused by its key",
     arguments: [
         ("0130 00", "0130 01", "iban"), ("cobadeffxxx", "coba", "bic"),
-        ("link: acquirer", "link: other", "link"), ("iso20022", "mt101", "format"),
+        ("link: acquirer", "link: other", "link: no link with a folder"),
+        ("iso20022", "mt101", "format"),
         ("iso20022", "sunny", "account"),
     ])
 func refusesBank(part: String, other: String, key: String) throws {

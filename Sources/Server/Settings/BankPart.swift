@@ -95,8 +95,12 @@ enum BankPart {
         guard bank.has("transfers") else { return [] }
         var payers: [BankProfile.Payer] = []
         for section in try bank.sections("transfers", keys: ["link", "account", "text"]) {
-            let link = try section.value("link", expecting: links.joined(separator: " or ")) {
-                links.contains($0) ? $0 : nil
+            let link = try section.value("link", expecting: "the name of a link") { $0 }
+            guard links.contains(link) else {
+                let others = links.isEmpty ? "" : ", or name \(links.joined(separator: " or "))"
+                throw section.failure(
+                    "link", "no link with a folder of settlement files has this name",
+                    remedy: "give that link the key folder\(others)")
             }
             payers.append(
                 BankProfile.Payer(

@@ -103,6 +103,11 @@ struct EventsListenCommand: ParsableCommand {
         return Target(address: address, path: path.isEmpty ? "/" : String(path))
     }
 
+    private var silence: String {
+        "the event was not delivered, because \(forwardTo ?? "") did not answer; "
+            + "start your server, or correct --forward-to"
+    }
+
     func run() throws {
         let secret = "whsec_" + Base62.random(32, from: SystemRandom())
         var last = try page([("limit", "1")]).data.first?.id
@@ -124,7 +129,8 @@ struct EventsListenCommand: ParsableCommand {
                 let object = event.data.object.id ?? ""
                 output.tell(
                     Report(id: event.id, type: event.type, object: object, forwarded: status),
-                    "\(event.id)  \(event.type)  \(object)" + (status.map { "  \($0)" } ?? ""))
+                    "\(event.id)  \(event.type)  \(object)" + (status.map { "  \($0)" } ?? ""),
+                    warning: status == 0 ? silence : nil)
             }
             last = events.first?.id ?? last
             if events.isEmpty { usleep(Self.lookMicroseconds) }
