@@ -322,5 +322,8 @@ def test_a_node_that_does_not_tell_the_end_of_a_removal_is_no_failure_of_it() ->
     node = LateNode("active", "active", "leaving")
     found = error(run("cluster", "remove", "n-2", "--admin", node.admin, "--output", "json"), 69)
     node.server.shutdown()
-    assert "n-2 leaves, but the node that was asked does not answer any more" in found["what"]
+    assert (
+        "n-2 is being removed, but the node that was asked does not answer any more"
+        in found["what"]
+    )
     assert "it continues" in found["remedy"]

@@ -48,7 +48,7 @@ def test_a_vault_without_keys_and_a_file_in_place_of_the_data_are_found(tmp_path
     must("vault", "init", "--config", file)
     must("config", "check", file)
     file.write_text(file.read_text().replace("directory: data", "directory: node.yaml"))
-    assert "no folder" in refused(78, "config", "check", file)
+    assert "not a folder" in refused(78, "config", "check", file)
 
 
 def test_keys_that_only_the_service_has_are_a_warning(

@@ -188,7 +188,7 @@ def test_a_second_node_on_the_same_data_is_refused_and_the_first_goes_on(demo: D
     configuration = demo.folder / f"{demo.node['id']}.yaml"
     done = run("node", "--config", configuration)
     assert done.returncode == 75
-    assert "another process works in this folder" in done.stderr
+    assert "another process is using this folder" in done.stderr
     pay(demo)
     demo.assert_reconciled()
 

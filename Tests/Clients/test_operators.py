@@ -136,7 +136,7 @@ def test_a_node_raises_its_limit_of_open_files(tmp_path: Path) -> None:
     [
         ("http://127.0.0.1:8583", "write 127.0.0.1:8583"),
         ("fd00::8583", "write [fd00::8583]:PORT"),
-        ("acquirer one:8583", "a host has no blank in its name"),
+        ("acquirer one:8583", "a host name cannot contain a space"),
     ],
 )
 def test_an_address_that_is_none_is_refused_with_its_right_form(

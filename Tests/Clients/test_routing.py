@@ -327,7 +327,7 @@ def test_a_node_shows_its_policy(shop: Demo) -> None:
         ("{costs: [{link: acquirer-1, cards: [{basis_points: 1}]}]}", "has no condition"),
         (
             "{costs: [{link: acquirer-1, cards: [{funding: [debit]}, {funding: [debit]}]}]}",
-            "an earlier price takes all these cards",
+            "an earlier price already matches all these cards",
         ),
         ("{areas: [{countries: [eea, UK]}]}", "countries of two letters"),
         ("{experiment: {percent: 100}}", "from 1 to 99"),

@@ -128,7 +128,7 @@ func readsLoneNode() throws {
         ("  id: 00ff", "  id: 0", 3, "cluster.id must be 1 to 16 hexadecimal digits"),
         ("  id: 00ff\n", "", 2, "cluster.id is missing"),
         ("  id: 00ff", "  idd: 00ff", 3, "unknown key cluster.idd"),
-        ("name: three", "name: Three", 2, "cluster.name: certificates name clusters in lower"),
+        ("name: three", "name: Three", 2, "cluster.name: a certificate needs the cluster's name"),
         ("  region: eu\n", "  regio: eu\n", 7, "unknown key cluster.nodes[0].regio"),
         ("  id: 00ff\n", "  id: 00ff\n  replicas: 4\n", 4, "cluster.replicas: 4 replicas"),
         ("  id: 00ff\n", "  id: 00ff\n  replicas: 9\n", 4, "cluster.replicas must be a number"),
@@ -139,12 +139,15 @@ func readsLoneNode() throws {
         ("ap.example.com:7001", "10.0.0.3:0", 16, "cluster.nodes[2].address: port 0"),
         ("  name: us-1\n  j", "  name: us1\n  j", 21, "node.name: cluster.nodes has no us1"),
         ("  jurisdiction", "  region: eu\n  jurisdiction", 22, "node.region: cluster.nodes says"),
-        ("folder: tls", "folder: tls\n    key: k", 19, "cluster.tls.key: the folder says already"),
+        (
+            "folder: tls", "folder: tls\n    key: k", 19,
+            "cluster.tls.key: the setting folder already"
+        ),
         ("    folder: tls", "    certificate: c", 18, "cluster.tls.key is missing"),
         ("  tls:\n    folder: tls\n", "", 2, "cluster.tls is missing"),
         ("folder: tls", "folder: tls\n    signer: here", 19, "cluster.tls.signer: the port"),
         ("folder: tls", "folder: tls\n    signer: a:0", 19, "cluster.tls.signer: port 0"),
-        ("region: us", "region: authority", 11, "cluster.nodes[1].region: the authority's own"),
+        ("region: us", "region: authority", 11, "cluster.nodes[1].region: the region authority"),
         (
             "listen:\n  http: 127.0.0.1:8080",
             "insecure_listen: true\nlisten:\n  http: \"[fd00::2]:7001\"", 26, "listen.http: "

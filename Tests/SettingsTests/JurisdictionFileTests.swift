@@ -125,7 +125,7 @@ func showsJurisdictions() throws {
         ),
         (
             "{shards: 1, ", "{shards: 16384, ", "cluster.placements: they have 16387",
-            "let them have"
+            "list placements with"
         ),
         (
             "name: us-1\n", "name: us-1\n  shards: 5\n",

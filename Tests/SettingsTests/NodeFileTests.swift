@@ -175,7 +175,7 @@ func showsWebLink() throws {
         ("kind: stripe; mode: test; omit_parameters: [amount]", "mit_exemption"),
         ("kind: adyen; mode: live", "its own address"),
         ("kind: stripe; mode: test; address: http://api.example", "unencrypted"),
-        ("kind: stripe; mode: test; address: api.example:443", "no URL"),
+        ("kind: stripe; mode: test; address: api.example:443", "not a server's URL"),
         ("kind: stripe; mode: test; authority: /dev/null", "no certificate"),
         ("kind: stripe; mode: test; acquirer_id: 1", "no such setting"),
         ("address: localhost:1; mode: test; paid_to: merchant", "no such setting"),
@@ -252,7 +252,7 @@ func refusesTwoLimits() throws {
     #expect(failure(of: twins(line, "")) != nil)
     #expect(failure(of: twins("", ", negative_balance_limit: 5")) != nil)
     let other = failure(of: twins(line, ", negative_balance_limit: 6"))
-    #expect(other?.what.contains("otherwise") == true)
+    #expect(other?.what.contains("a different limit") == true)
     #expect(failure(of: twins(line, ", negative_balance_limit: 5")) == nil)
 }
 

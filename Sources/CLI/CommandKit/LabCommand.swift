@@ -5,9 +5,9 @@ package enum LabCommand: String {
     package var abstract: String {
         switch self {
         case .simulate: "Check the gateway, or consensus, in a seeded simulation."
-        case .chaos: "Break a cluster on purpose, and judge what becomes of it."
+        case .chaos: "Inject faults into a cluster, and check the results."
         case .bench:
-            "Measure engine, codec, consensus, links, journal, a cluster and payments here."
+            "Benchmark payments, a cluster or one of its components on this machine."
         }
     }
 }

@@ -34,14 +34,15 @@ struct ConfigCheckCommand: ParsableCommand {
               sunny config check ClusterConfigs/single.yaml
               sunny config check ClusterConfigs/demo.yaml --without-certificate
 
-            Reads every file that a start reads, and says until when the node's certificate is \
-            valid. Starts nothing and makes nothing. Exit code 78 when something is wrong.
+            Reads every file that the node reads at startup, and shows when the node's certificate \
+            expires. The command starts no node and creates no file. Exit code 78 when something \
+            is wrong.
             """)
 
     @Argument(help: "The file, or - for standard input.", completion: .file())
     var file: String
 
-    @Flag(help: "Skip the files that it names, on another machine than the node's.")
+    @Flag(help: "Skip the files that the configuration names, to check it on another machine.")
     var withoutCertificate = false
 
     @OptionGroup var output: OutputOption
@@ -137,7 +138,7 @@ struct ConfigShowCommand: ParsableCommand {
               sunny config show ClusterConfigs/single.yaml
               sunny config show ClusterConfigs/single.yaml --output json
 
-            Paths are as the node opens them. Digests of keys are printed as ***. The text is YAML.
+            Prints YAML, with paths as the node opens them. Digests of keys are printed as ***.
             """)
 
     @Argument(help: "The file, or - for standard input.", completion: .file())

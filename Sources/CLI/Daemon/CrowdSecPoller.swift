@@ -38,7 +38,7 @@ struct CrowdSecPoller: Sendable {
         guard let url, url.isSecure == (options.tls != nil) else {
             throw CommandFailure(
                 .badConfiguration, "the URL or the authorities of CrowdSec cannot be read",
-                at: authorities, remedy: "look at firewall.crowdsec")
+                at: authorities, remedy: "check firewall.crowdsec")
         }
         origin = HTTPOrigin(url, options)
     }

@@ -76,8 +76,8 @@ final class EdgeProcess: RoleService {
             return loop
         } catch {
             throw CommandFailure(
-                .unavailable, "the system gives no thread: \(error)",
-                remedy: "look at the limits of this process (ulimit -a)")
+                .unavailable, "a thread cannot be started: \(error)",
+                remedy: "check the limits of this process (ulimit -a)")
         }
     }
 

@@ -44,8 +44,8 @@ final class LakeEngine: QueryEngine {
             }
         } catch {
             throw CommandFailure(
-                .unavailable, "the system gives no thread: \(error)",
-                remedy: "look at the limits of this process (ulimit -a)")
+                .unavailable, "a thread cannot be started: \(error)",
+                remedy: "check the limits of this process (ulimit -a)")
         }
         if DuckDB.find(part.engine.program) == nil {
             logger.warning("lake engine not found", metadata: ["remedy": "set lake.engine"])

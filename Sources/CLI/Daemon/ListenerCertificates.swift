@@ -52,7 +52,7 @@ struct ListenerCertificates: Sendable {
         } catch {
             throw CommandFailure(
                 .badConfiguration, "merchants cannot connect by TLS: \(error)",
-                remedy: "look at listen.certificate and listen.key")
+                remedy: "check listen.certificate and listen.key")
         }
     }
 
@@ -65,7 +65,7 @@ struct ListenerCertificates: Sendable {
                 certificate: certificate, key: key, clientAuthorities: part.clientAuthorities)
         } catch {
             throw CommandFailure(
-                .badConfiguration, "\(error)", remedy: "look at the files under monitoring")
+                .badConfiguration, "\(error)", remedy: "check the files under monitoring")
         }
     }
 }

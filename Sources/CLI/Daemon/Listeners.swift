@@ -130,7 +130,7 @@ struct Listeners: Sendable {
         case .cannotListen:
             CommandFailure(
                 .unavailable, "\(error)",
-                remedy: "name another address under listen, or end the process that has this one")
+                remedy: "name another address under listen, or stop the process that uses this one")
         }
     }
 }

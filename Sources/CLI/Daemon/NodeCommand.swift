@@ -14,16 +14,18 @@ package struct NodeCommand: ParsableCommand {
             EXAMPLE:
               sunny node --config ClusterConfigs/single.yaml
 
-            Logs its addresses, and then "ready", to standard error. SIGTERM or SIGINT lets \
-            requests under way finish and ends with 0; a second one ends at once. SIGHUP reads the \
-            certificate again. It may also just be killed: the next start recovers from the journal.
+            The node logs its addresses, and then "ready", to standard error. On SIGTERM or \
+            SIGINT, it finishes the requests in flight and exits with 0. A second signal stops it \
+            at once. SIGHUP reloads its certificates. Killing the node is safe, because the next \
+            start recovers from the journal.
 
-            A node whose data folder is empty joins the cluster that its file names, through the \
-            nodes that are listed there; one that was a member before takes its old place as a new \
-            member. A founder's first start is marked in its folder by `sunny cluster init`.
+            A node whose data folder is empty joins the cluster through the nodes that its \
+            configuration file lists. A former member takes its old place, as a new member. `sunny \
+            cluster init` marks the folders of the founding nodes, so that their first start \
+            creates the cluster.
 
-            With `node.role: edge` it holds no data, and passes requests on to the members; \
-            `sunny edge issue` makes its file.
+            With `node.role: edge`, the node holds no data, and forwards requests to the members. \
+            `sunny edge issue` creates an edge's configuration file.
             """)
 
     @Option(
@@ -33,8 +35,8 @@ package struct NodeCommand: ParsableCommand {
 
     @Option(
         help: """
-            The exit code of a node that is no member any more, for a service manager that must \
-            not restart it.
+            The exit code after the node is removed from the cluster. A service manager can use it \
+            to prevent a restart.
             """)
     var removedExitCode = UInt8(ProcessHalt.exitStatus)
 

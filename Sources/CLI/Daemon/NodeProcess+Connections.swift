@@ -63,7 +63,8 @@ extension NodeProcess {
             if let problem {
                 throw CommandFailure(
                     .unavailable, "peers cannot reach this node: \(problem)", at: "\(address)",
-                    remedy: "end the process that has this address, or change it in cluster.nodes "
+                    remedy:
+                        "stop the process that uses this address, or change it in cluster.nodes "
                         + "on every node")
             }
             logger.info("listening", metadata: ["for": "peers", "at": "\(address)"])

@@ -106,8 +106,8 @@ struct NodeProcess: Sendable {
                 ? nil : try WorkerThread(name: "certificates", loop: loop)
         } catch {
             throw CommandFailure(
-                .unavailable, "the system gives no thread: \(error)",
-                remedy: "look at the limits of this process (ulimit -a)")
+                .unavailable, "a thread cannot be started: \(error)",
+                remedy: "check the limits of this process (ulimit -a)")
         }
         let network = UVNetwork(loop: loop)
         let peerChannels = files.channels.map { [loop] in PostQuantumChannels($0) { loop.now } }
@@ -157,8 +157,8 @@ struct NodeProcess: Sendable {
     private static func takeLock(of folder: String) throws(CommandFailure) -> FileLock {
         guard let lock = try FileLock(folder + "/lock") else {
             throw CommandFailure(
-                .tryAgain, "another process works in this folder", at: folder,
-                remedy: "end it first, or give this node a folder of its own")
+                .tryAgain, "another process is using this folder", at: folder,
+                remedy: "stop that process first, or give this node a folder of its own")
         }
         return lock
     }

@@ -31,7 +31,7 @@ struct PackFeed: Sendable {
             guard let url, url.isSecure == (options.tls != nil) else {
                 throw CommandFailure(
                     .badConfiguration, "the authorities of the feed of \(part.pack) cannot be read",
-                    at: part.authorities, remedy: "look at pack_feeds")
+                    at: part.authorities, remedy: "check pack_feeds")
             }
             (self.part, origin) = (part, HTTPOrigin(url, options))
         }

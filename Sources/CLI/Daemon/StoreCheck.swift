@@ -44,7 +44,7 @@ struct StoreCheck {
         try Self.require(.write, nearest)
         guard Files.exists(nearest + "/.") || !Files.exists(nearest) else {
             throw CommandFailure(
-                .badConfiguration, "node.data_directory: this is no folder", at: nearest,
+                .badConfiguration, "node.data_directory: this is not a folder", at: nearest,
                 remedy: "name a folder, or a path at which one can be made")
         }
         try checkVault()
@@ -110,7 +110,7 @@ struct StoreCheck {
     private static func wrongKey(_ reason: String, at path: String) -> CommandFailure {
         CommandFailure(
             .badConfiguration, "vault.software.key_file: \(reason)", at: path,
-            remedy: "put back the file that the node was started with")
+            remedy: "restore the file that the node was started with")
     }
 
     private static func require(_ use: Permissions.Use, _ path: String) throws(CommandFailure) {

@@ -41,7 +41,7 @@ extension TracePart {
         guard let bytes = Files.read(path) else {
             throw CommandFailure(
                 .badConfiguration, "the headers for traces cannot be read", at: path,
-                remedy: "look at traces.headers_file, and at the file's owner")
+                remedy: "check traces.headers_file, and the file's owner")
         }
         let lines = TextDecoder.lenientText(bytes).split(
             omittingEmptySubsequences: false, whereSeparator: \.isNewline)

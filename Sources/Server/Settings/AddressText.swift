@@ -19,10 +19,10 @@ public enum AddressText {
         if text.contains(where: { ",;[]".contains($0) }), !text.hasPrefix("[") || text.contains(",")
         {
             throw Mistake(
-                what: "there is room for one address only", remedy: "write one HOST:PORT")
+                what: "only one address is allowed", remedy: "write one HOST:PORT")
         }
         if text.contains(where: \.isWhitespace) {
-            throw Mistake(what: "a host has no blank in its name", remedy: "write HOST:PORT")
+            throw Mistake(what: "a host name cannot contain a space", remedy: "write HOST:PORT")
         }
         if !text.hasPrefix("["), text.count(where: { $0 == ":" }) > 1 {
             throw Mistake(

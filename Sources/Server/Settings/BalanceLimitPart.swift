@@ -24,7 +24,8 @@ extension NodeFile {
         }
         guard !numbers.isEmpty else {
             throw merchant.failure(
-                balanceLimitKey, "it names no currency", remedy: "write 0 for nothing in any")
+                balanceLimitKey, "it names no currency",
+                remedy: "name a currency, or write 0 for a limit of zero in all")
         }
         return .named(numbers)
     }

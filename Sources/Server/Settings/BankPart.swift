@@ -65,7 +65,7 @@ enum BankPart {
     {
         guard account.has(key) else { return nil }
         let section = try account.section(key, keys: ["id", "scheme", "issuer", "private"])
-        let id = try section.value("id", expecting: "the id that the bank has given") { $0 }
+        let id = try section.value("id", expecting: "the id that the bank has assigned") { $0 }
         let (scheme, issuer) = (try text(section, "scheme"), try text(section, "issuer"))
         let isPrivate = try section.flag("private", else: false)
         do { return try PartyID(id, scheme: scheme, issuer: issuer, isPrivate: isPrivate) } catch {

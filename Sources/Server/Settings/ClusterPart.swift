@@ -33,7 +33,7 @@ struct ClusterPart {
             for key in ["id", "tls", "replicas", "regions", "placements", "upgrade"]
             where section.has(key) {
                 throw section.failure(
-                    key, "the cluster has no nodes that it would be for",
+                    key, "the cluster has no nodes, so this setting has no effect",
                     remedy: "list them under cluster.nodes, or leave \(key) out")
             }
             plan = .alone(
@@ -45,7 +45,7 @@ struct ClusterPart {
         }
         guard NodeIdentity(cluster: name, region: "r", name: "n") != nil else {
             throw section.failure(
-                "name", "certificates name clusters in lower-case letters",
+                "name", "a certificate needs the cluster's name in lower case",
                 remedy: "write it with a-z, digits, dots, dashes and underscores")
         }
         plan = try Self.readPlan(section, node)
@@ -143,12 +143,12 @@ struct ClusterPart {
         let profile = node.profile
         guard NodeIdentity(cluster: "c", region: profile.region, name: profile.name) != nil else {
             throw item.failure(
-                "name", "certificates have no node . or .., and no such region",
+                "name", "a node's name and its region cannot be . or ..",
                 remedy: "name it differently")
         }
         guard profile.region != CertificateSigner.region else {
             throw item.failure(
-                "region", "the authority's own names are in \(CertificateSigner.region)",
+                "region", "the region \(CertificateSigner.region) is reserved for the authority",
                 remedy: "name the region differently")
         }
         return node
@@ -214,7 +214,7 @@ struct ClusterPart {
         }
         for key in ["certificate", "key", "authorities"] where tls.hasPath(key) {
             throw tls.failure(
-                key, "the folder says already where it is",
+                key, "the setting folder already gives this file's path",
                 remedy: "leave folder out, or all of certificate, key and authorities")
         }
         return NodeFile.Credentials(

@@ -18,7 +18,7 @@ extension ConfigurationSection {
     func addressWithPort(_ key: String) throws(CommandFailure) -> SocketAddress {
         let address = try address(key)
         guard address.port > 0 else {
-            throw failure(key, "port 0 cannot be dialled", remedy: "name the port")
+            throw failure(key, "port 0 cannot be connected to", remedy: "name the port")
         }
         return address
     }

@@ -59,7 +59,8 @@ enum CostsPart {
             guard !prices.contains(where: { $0.hides(price) }) else {
                 throw part.failure(
                     price.origins.isEmpty ? "funding" : "origin",
-                    "an earlier price takes all these cards", remedy: "put the narrower one first")
+                    "an earlier price already matches all these cards",
+                    remedy: "put the more specific price first")
             }
             prices.append(price)
         }
@@ -92,7 +93,7 @@ enum CostsPart {
             let countries = try countries(part)
             guard countries.count > 1 else {
                 throw part.failure(
-                    "countries", "an area has two countries or more", remedy: "add one")
+                    "countries", "an area needs two countries or more", remedy: "add one")
             }
             areas.append(PriceArea(countries: countries))
         }

@@ -59,7 +59,7 @@ enum HostLinkPart {
                 key, "there are more than \(spareCountMax)", remedy: "keep the nearest ones")
         }
         guard Set(addresses + [own]).count == addresses.count + 1 else {
-            throw section.failure(key, "an address stands twice", remedy: "name each one once")
+            throw section.failure(key, "an address is listed twice", remedy: "name each one once")
         }
         return addresses
     }
@@ -100,7 +100,7 @@ enum HostLinkPart {
         }
         guard let key = given.last else {
             throw section.failure(
-                "dialect", "it has a MAC, and the link no key",
+                "dialect", "the dialect has a MAC, but the link has no MAC key",
                 remedy: "add mac_key: LABEL, and run sunny links mac-key import")
         }
         guard given.count == 1 else {

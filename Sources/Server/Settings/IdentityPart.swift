@@ -38,7 +38,7 @@ enum IdentityPart {
                 let id = try merchant.value("id", expecting: "an account, acct_ and 17 characters")
                 { MerchantID($0) }
                 guard found.merchants[id] == nil else {
-                    throw merchant.failure("id", "\(id) stands twice", remedy: "make one entry")
+                    throw merchant.failure("id", "\(id) is listed twice", remedy: "make one entry")
                 }
                 let own = try identity(merchant, found)
                 let whole = own.filled(from: found.common)
@@ -48,7 +48,7 @@ enum IdentityPart {
                 ).first { $0.1 }
                 if let (name, _) = missing {
                     throw merchant.failure(
-                        name, "neither this merchant nor the link has it",
+                        name, "neither this merchant nor the link has this setting",
                         remedy: "add it here, or under identity for all merchants")
                 }
                 found.merchants[id] = own

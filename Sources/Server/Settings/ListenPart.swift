@@ -86,7 +86,7 @@ package struct ListenPart: Sendable {
         guard listen.has("https") else {
             for key in ["certificate", "key", "minimum_tls"] where listen.hasPath(key) {
                 throw listen.failure(
-                    key, "there is no listener that it would be for",
+                    key, "this setting needs an HTTPS listener",
                     remedy: "name its address under listen.https, or leave \(key) out")
             }
             return nil

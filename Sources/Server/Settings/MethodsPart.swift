@@ -44,7 +44,8 @@ enum MethodsPart {
                 try section.value("name", expecting: "the creditor's name") { $0 }
             }
         return try section.value(
-            "id", expecting: "a creditor identifier with right check digits, as DE98ZZZ09999999999"
+            "id",
+            expecting: "a creditor identifier with valid check digits, such as DE98ZZZ09999999999"
         ) { Creditor(name: holder, identifier: $0) }
     }
 

@@ -59,14 +59,14 @@ public enum NodeCertificate {
         let issueAnother =
             isOfEdge
             ? "issue another with sunny edge issue"
-            : "issue another: sunny cluster renew does, where sunny cluster init made this one"
+            : "issue another, with sunny cluster renew if sunny cluster init made this one"
         switch error {
         case .file(let path, let operation, let reason):
             return (
                 "\(path): \(operation): \(reason)",
                 isOfEdge
-                    ? "sunny edge issue makes an edge's certificate; copy its folder tls to here"
-                    : "sunny cluster init makes a cluster's certificates; copy this node's to here"
+                    ? "sunny edge issue makes an edge's certificate; copy its tls folder here"
+                    : "sunny cluster init makes a cluster's certificates; copy this node's here"
             )
         case .keyExposed(let path):
             return ("\(path) can be read by others than its owner", "chmod 600 \(path)")
@@ -96,9 +96,12 @@ public enum NodeCertificate {
         case .otherIdentity(let expected, let found):
             return ("the certificate is that of \(found), not of \(expected)", "copy the right one")
         case .cannotIssue(let what):
-            return ("it is not the authority's to sign: \(what)", "ask for another")
+            return (
+                "the authority may not sign this certificate: \(what)",
+                "request another certificate"
+            )
         case .library(let reason):
-            return ("OpenSSL: \(reason)", "look at its configuration (openssl version -a)")
+            return ("OpenSSL: \(reason)", "check its configuration (openssl version -a)")
         }
     }
 }

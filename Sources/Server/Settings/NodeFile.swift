@@ -123,7 +123,7 @@ public struct NodeFile: Sendable {
             ])
         guard try node.choice("role", else: NodeRole.member) == .member else {
             throw node.failure(
-                "role", "this is the file of an edge, which holds nothing of the cluster",
+                "role", "this is the file of an edge, which holds no data",
                 remedy: "name the file of a member")
         }
         let cluster = try ClusterPart(root, node, folder: folder)
@@ -239,7 +239,7 @@ public struct NodeFile: Sendable {
         guard !(areRequired || signReads) || authorities != nil else {
             throw section.failure(
                 areRequired ? "required" : "signed_reads",
-                "this node has no authority that would know an operator",
+                "this node has no authority to verify operators' certificates",
                 remedy: "name one: operators.authorities")
         }
         return Operators(areRequired: areRequired, signReads: signReads, authorities: authorities)
@@ -321,7 +321,7 @@ public struct NodeFile: Sendable {
         let period = try section.duration("hold_period", else: rule)
         guard period >= .seconds(1) else {
             throw section.failure(
-                "hold_period", "a hold lasts for a second at least",
+                "hold_period", "a hold must last at least one second",
                 remedy: "write 1s to 60min, or leave it out for seven days")
         }
         return UInt32(period.components.seconds)
@@ -376,8 +376,9 @@ public struct NodeFile: Sendable {
             let isTwin = list.contains { $0.id == "\(id)" && $0.mode == mode.rawValue }
             guard !isTwin || limits[id, isLive: mode == .live] == limit else {
                 throw section.failure(
-                    balanceLimitKey, "another entry of this merchant and mode says otherwise",
-                    remedy: "say the same in both, or make one of them")
+                    balanceLimitKey,
+                    "another entry of this merchant and mode has a different limit",
+                    remedy: "use the same limit in both entries, or merge them")
             }
             limits[id, isLive: mode == .live] = limit
             let profile = try ProfilePart.read(section)
@@ -385,7 +386,7 @@ public struct NodeFile: Sendable {
             guard profile.isEmpty || others.allSatisfy({ $0.profile == profile }) else {
                 throw section.failure(
                     "id", "another entry of this merchant has another country, address or tax id",
-                    remedy: "say the same in both, or in only one")
+                    remedy: "use the same values in both entries, or set them in only one")
             }
             list.append(
                 Merchant(

@@ -101,7 +101,7 @@ enum PlacementPart {
         guard (1...Topology.shardCountMax).contains(count) else {
             throw section.failure(
                 "placements", count == 0 ? "there are none" : "they have \(count) shards",
-                remedy: "let them have 1 to \(Topology.shardCountMax) in all")
+                remedy: "list placements with 1 to \(Topology.shardCountMax) shards in total")
         }
         return sets
     }

@@ -15,7 +15,7 @@ package struct ProxyPart: Hashable, Sendable {
         let text = try section.value("address", expecting: "http://HOST:PORT") { $0 }
         guard let url = HTTPURL(text), !url.isSecure, url.target == "/" else {
             throw section.failure(
-                "address", "this is no address of an HTTP proxy",
+                "address", "this is not the address of an HTTP proxy",
                 remedy: "write http://HOST:PORT; a user and password belong in credentials_file")
         }
         (host, port) = (url.host, url.port)

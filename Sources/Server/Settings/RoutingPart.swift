@@ -98,7 +98,7 @@ package enum RoutingPart {
             guard policy.rules.count < RoutingPolicy.ruleCountMax else {
                 throw section.failure(
                     "rules", "there are more than \(RoutingPolicy.ruleCountMax)",
-                    remedy: "join some: each condition takes a list")
+                    remedy: "merge some rules: each condition takes a list")
             }
             let rule = try rule(part, links)
             guard !policy.rules.contains(where: { $0.name == rule.name }) else {
@@ -154,7 +154,7 @@ package enum RoutingPart {
         guard !rule.weights.isEmpty else { return rule }
         guard rule.weights.count == rule.links.count, rule.strategy ?? .weighted == .weighted else {
             throw section.failure(
-                "weights", "they do not fit the rule",
+                "weights", "the weights do not fit the rule",
                 remedy: "give one weight for each link, and no other strategy than weighted")
         }
         rule.strategy = .weighted

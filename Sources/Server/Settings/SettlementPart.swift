@@ -108,7 +108,8 @@ package enum SettlementPart {
             let names = try texts(
                 role.rawValue, in: section, "a column's name, in quotes if it has [ or :")
             guard names.count == 1 || role.takesSeveral else {
-                throw section.failure(role.rawValue, "it has one column", remedy: "name only one")
+                throw section.failure(
+                    role.rawValue, "this field takes only one column", remedy: "name only one")
             }
             columns[role] = names
         }
@@ -151,7 +152,7 @@ package enum SettlementPart {
         guard columns[.kind] != nil || !hasLines && (mapping.isSigned || columns[.side] != nil)
         else {
             throw section.failure(
-                "columns", "nothing tells the kind of a row", remedy: "name the column kind")
+                "columns", "no column gives the kind of a row", remedy: "name the column kind")
         }
         guard !mapping.addsUpToZero || !mapping.paysEachBatch else {
             throw section.failure(

@@ -33,7 +33,7 @@ package struct MonitoringPart: Hashable, Sendable {
         key = hasTLS ? try section.path("key", from: folder) : nil
         guard tokenFile != nil || clientAuthorities != nil else {
             throw section.failure(
-                "listen", "the metrics would be open to all",
+                "listen", "the metrics would have no authentication",
                 remedy: "set token_file or client_authorities")
         }
     }

@@ -46,7 +46,8 @@ enum WebLinkPart {
             let known = connector.abilities.parametersOnRequest
             let names = known.isEmpty ? "\(kind) has none" : known.joined(separator: ", ")
             link.omittedParameters = try section.list(
-                "omit_parameters", expecting: "parameters that are opened on request (\(names))"
+                "omit_parameters",
+                expecting: "parameters that the processor enables on request (\(names))"
             ) { known.contains($0) ? $0 : nil }
         }
         if section.has("requests_per_second") {
@@ -74,7 +75,7 @@ enum WebLinkPart {
         let text = try section.value(key, expecting: "a URL") { $0 }
         guard let url = HTTPURL(text), !url.target.contains("?") else {
             throw section.failure(
-                key, "this is no URL of a server", remedy: "write https://HOST or https://HOST/PATH"
+                key, "this is not a server's URL", remedy: "write https://HOST or https://HOST/PATH"
             )
         }
         guard url.isSecure || SocketAddress(url).isLoopback else {

@@ -41,7 +41,7 @@ extension StoreDestination.Bucket {
         } catch {
             throw CommandFailure(
                 .badConfiguration, "\(error)", at: "s3://" + path,
-                remedy: "look at \(section).credentials_file and \(section).authorities")
+                remedy: "check \(section).credentials_file and \(section).authorities")
         }
     }
 
@@ -78,7 +78,7 @@ extension StoreDestination.Bucket {
                 sessionName: environmentValue("AWS_ROLE_SESSION_NAME") ?? "sunny",
                 authorities: authorities, timeout: timeout, proxy: proxy, token: token)
         } catch {
-            throw failure("\(error)", "look at AWS_WEB_IDENTITY_TOKEN_FILE and the authorities")
+            throw failure("\(error)", "check AWS_WEB_IDENTITY_TOKEN_FILE and the authorities")
         }
     }
 

@@ -10,7 +10,7 @@ final class MountedFolder: ObjectStore {
 
         var description: String {
             "\(folder) has vanished: mount its volume; "
-                + "if the backups are lost for good, create that folder and make a backup"
+                + "if the backups are permanently lost, create that folder and make a backup"
         }
     }
 

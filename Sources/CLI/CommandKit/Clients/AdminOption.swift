@@ -19,7 +19,7 @@ package struct AdminOption: ParsableArguments {
     package var config: String?
 
     @Option(
-        help: "The folder of a running demo, of which any node that answers is asked.",
+        help: "The folder of a running demo. The command uses any node that answers.",
         completion: .directory)
     package var dir: String?
 
@@ -69,7 +69,7 @@ package struct AdminOption: ParsableArguments {
             guard address.port > 0 else {
                 throw CommandFailure(
                     .usage, "the system chose the port of this node", at: config,
-                    remedy: "name it: --admin HOST:PORT; the node's log has it")
+                    remedy: "find the port in the node's log, and give --admin HOST:PORT")
             }
             return [address]
         }
@@ -80,7 +80,8 @@ package struct AdminOption: ParsableArguments {
         let found = try DemoFolder(path: dir).readDemo().nodes.compactMap(\.adminAddress)
         guard !found.isEmpty else {
             throw CommandFailure(
-                .badConfiguration, "this is not what a demo wrote", at: dir,
+                .badConfiguration, "the demo's file is damaged, or was not written by sunny demo",
+                at: dir,
                 remedy: "name the node to ask: --admin HOST:PORT")
         }
         return found
@@ -145,7 +146,7 @@ package struct AdminOption: ParsableArguments {
         return CommandFailure(
             .unavailable, ReadinessText.waitsForSeat, at: "\(address)",
             remedy: lines.dropFirst().first.map { String($0) }
-                ?? "a majority of the other nodes has to run; its log says what they answer")
+                ?? "a majority of the other nodes has to run; the node's log has their answers")
     }
 
     /// Requests a change from the node. One that may have arrived is never sent to another.
@@ -262,7 +263,8 @@ package struct AddressArgument: ExpressibleByArgument {
             }
             guard let argument = AddressArgument(argument: String(part)) else {
                 throw CommandFailure(
-                    .usage, "\(option) must be an address", remedy: "such as 127.0.0.1:8081")
+                    .usage, "\(option) must be an address",
+                    remedy: "write HOST:PORT, such as 127.0.0.1:8081")
             }
             return argument.address
         }

@@ -5,7 +5,7 @@ import NodeTLS
 
 /// Reads and verifies the audit log.
 package struct AuditOption: ParsableArguments {
-    @Option(help: "The authority's certificate. [default: of the operator's folder]")
+    @Option(help: "The cluster's CA certificate. [default: in the operator's folder]")
     var authority: String?
 
     @Option(help: "The file for the last verified line. [default: in the operator's folder]")
@@ -39,8 +39,9 @@ package struct AuditOption: ParsableArguments {
             known = Files.read(path).flatMap { JSON.decode(AuditHead.self, $0) }
             guard known != nil else {
                 throw CommandFailure(
-                    .badConfiguration, "this is not what an earlier check wrote", at: path,
-                    remedy: "put back a copy of it, or remove it to begin anew")
+                    .badConfiguration,
+                    "this file is damaged, or was not written by an earlier check", at: path,
+                    remedy: "restore a copy of the file, or remove it to start over")
             }
         }
         if let fault = AuditCheck.fault(in: page, authorities: try authorities(node), since: known)
@@ -62,7 +63,7 @@ package struct AuditOption: ParsableArguments {
     private func authorities(_ node: AdminOption) throws(CommandFailure) -> [UInt8] {
         guard let path = authority ?? node.operatorAuthority else {
             throw CommandFailure(
-                .usage, "which authority are the operators' certificates of?",
+                .usage, "the authority that signed the operators' certificates is not known",
                 remedy: "name its certificate: --authority FILE")
         }
         do throws(CredentialError) {

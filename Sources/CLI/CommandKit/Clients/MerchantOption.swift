@@ -8,7 +8,7 @@ import WebWire
 /// Names the API and the key with which a command acts as a merchant's program.
 package struct MerchantOption: ParsableArguments {
     @Option(
-        help: "The folder of a running demo: any node that answers, and the demo's key.",
+        help: "The folder of a running demo. The command uses its key, and any running node.",
         completion: .directory)
     package var dir: String?
 
@@ -88,7 +88,8 @@ package struct MerchantOption: ParsableArguments {
         let exported = environmentValue("SUNNY_API_KEY")
         guard let found = key ?? demo?.apiKey ?? exported else {
             throw CommandFailure(
-                .usage, "which merchant?", remedy: "name its secret key: --key, or $SUNNY_API_KEY")
+                .usage, "no merchant's API key is given",
+                remedy: "give a secret key: --key, or $SUNNY_API_KEY")
         }
         guard found.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
             throw CommandFailure(

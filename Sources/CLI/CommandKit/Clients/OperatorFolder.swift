@@ -80,7 +80,7 @@ package struct OperatorFolder: Sendable {
             let life = CertificateFacts.list(pem: pem).first?.life,
             (life.due..<max(life.due, life.end)).contains(CivilClock.now)
         else { return nil }
-        return "your certificate in \(path) ends on \(CivilText.text(life.end)); "
+        return "your certificate in \(path) expires on \(CivilText.text(life.end)); "
             + "sunny cluster operator create makes a new one"
     }
 

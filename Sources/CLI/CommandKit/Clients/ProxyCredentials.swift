@@ -12,7 +12,7 @@ extension ProxyPart {
                 .split(whereSeparator: \.isNewline)
             guard lines.count == 1, lines[0].contains(":"), lines[0].utf8.count <= 1024 else {
                 throw CommandFailure(
-                    .badConfiguration, "there are no readable credentials of the proxy", at: path,
+                    .badConfiguration, "the proxy's credentials cannot be read", at: path,
                     remedy: "write one line USER:PASSWORD, or leave proxy.credentials_file out")
             }
             credentials = String(lines[0])

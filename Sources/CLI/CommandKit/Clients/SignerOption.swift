@@ -8,7 +8,9 @@ package struct SignerOption: ParsableArguments {
         completion: .directory)
     var operatorFolder: String?
 
-    @Option(help: "The folder of a demo, whose operator signs.", completion: .directory)
+    @Option(
+        help: "The folder of a demo, to sign with its operator's certificate.",
+        completion: .directory)
     var dir: String?
 
     package init() {}

@@ -185,7 +185,7 @@ package struct DemoSettings: Codable, Sendable {
         guard var ports = LocalSocket.freePorts(nodeCount + 1) else {
             throw CommandFailure(
                 .unavailable, "there are no free ports", at: "127.0.0.1",
-                remedy: "end some of what listens on this machine")
+                remedy: "stop some of the servers on this machine")
         }
         let signerPort = ports.removeLast()
         return DemoSettings(

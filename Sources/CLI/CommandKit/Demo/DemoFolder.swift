@@ -48,7 +48,8 @@ package struct DemoFolder: Sendable {
         guard let bytes = Files.read(settingsFile) else { return nil }
         guard let settings = JSON.decode(DemoSettings.self, bytes) else {
             throw CommandFailure(
-                .badConfiguration, "this is not what a demo wrote", at: settingsFile,
+                .badConfiguration, "the demo's file is damaged, or was not written by sunny demo",
+                at: settingsFile,
                 remedy: "name another folder, or remove this one")
         }
         return settings
@@ -67,7 +68,8 @@ package struct DemoFolder: Sendable {
         }
         guard let demo = JSON.decode(DemoFile.self, bytes) else {
             throw CommandFailure(
-                .badConfiguration, "this is not what a demo wrote", at: demoFile,
+                .badConfiguration, "the demo's file is damaged, or was not written by sunny demo",
+                at: demoFile,
                 remedy: "stop the demo's processes by hand, and remove the file")
         }
         return demo

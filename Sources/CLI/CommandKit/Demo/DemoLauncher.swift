@@ -279,7 +279,7 @@ package struct DemoLauncher: Sendable {
         guard waitpid(process.pid, &status, WNOHANG) == process.pid else { return }
         throw CommandFailure(
             .unavailable,
-            "\(process.id) ended while it started:\n\(folder.logTail(of: process.id))",
+            "\(process.id) exited during startup:\n\(folder.logTail(of: process.id))",
             remedy: "its log is \(folder.log(of: process.id))")
     }
 
@@ -363,7 +363,8 @@ enum DemoConfiguration {
     ) throws(CommandFailure) -> String {
         guard let cluster = UInt64(demo.cluster, radix: 16) else {
             throw CommandFailure(
-                .badConfiguration, "this is not what a demo wrote", at: folder.settingsFile,
+                .badConfiguration, "the demo's file is damaged, or was not written by sunny demo",
+                at: folder.settingsFile,
                 remedy: "name another folder, or remove this one")
         }
         let isAlone = demo.nodes.count == 1

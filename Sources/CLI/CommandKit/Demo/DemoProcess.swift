@@ -49,7 +49,7 @@ package struct DemoProcess: Sendable {
         guard code == 0 else {
             throw CommandFailure(
                 .unavailable, "\(id) cannot be started: \(String(cString: strerror(code)))",
-                remedy: "look at the limits of this user (ulimit -a) and at the folder of \(log)")
+                remedy: "check the limits of this user (ulimit -a) and the folder of \(log)")
         }
         return DemoProcess(id: id, pid: pid, mark: mark)
     }

@@ -6,8 +6,8 @@ package enum SimulatedSettlement: String, CaseIterable, Codable, Sendable, Expre
 
     package static var help: ArgumentHelp {
         """
-        The settlement files: Sunny's own, or csv: a daily report net of fees, which the link \
-        reads by a mapping. [default: sunny]
+        The format of the settlement files: sunny, or csv for a daily report net of fees, which \
+        the link reads with a column mapping. [default: sunny]
         """
     }
 

@@ -56,7 +56,7 @@ package enum ClusterFiles {
                 environment: .development, keyFile: path)
         } catch {
             throw CommandFailure(
-                .badConfiguration, "\(error)", at: path, remedy: "look at the file and its owner")
+                .badConfiguration, "\(error)", at: path, remedy: "check the file and its owner")
         }
     }
 

@@ -20,7 +20,7 @@ package enum ConfigurationFile {
             }
             throw CommandFailure(
                 .badConfiguration, "the file cannot be read", at: path,
-                remedy: "name a file that is there; ClusterConfigs/single.yaml is an example")
+                remedy: "name an existing file; ClusterConfigs/single.yaml is an example")
         }
         return try ConfigurationText.read(bytes, file: path)
     }

@@ -98,7 +98,7 @@ package enum Files {
             }
             throw CommandFailure(
                 .unavailable, "the folder cannot be made", at: path,
-                remedy: "look at who owns the folders above it, and whether there is room")
+                remedy: "check the owners of its parent folders, and the free disk space")
         }
     }
 
@@ -134,7 +134,7 @@ package enum Files {
         }
         return CommandFailure(
             .unavailable, "cannot \(operation) it: \(reason)", at: path,
-            remedy: "look at who owns the folder, and whether there is room")
+            remedy: "check the folder's owner, and the free disk space")
     }
 }
 
@@ -148,7 +148,7 @@ package final class FileLock: Sendable {
         guard descriptor >= 0 else {
             throw CommandFailure(
                 .unavailable, "cannot open it: \(String(cString: strerror(errno)))", at: path,
-                remedy: "look at who owns the folder")
+                remedy: "check the folder's owner")
         }
         let code = sunny_lock_file(descriptor, 1, waits ? 1 : 0)
         guard code == 0 else {
@@ -156,7 +156,7 @@ package final class FileLock: Sendable {
             guard code == EWOULDBLOCK else {
                 throw CommandFailure(
                     .unavailable, "cannot lock it: \(String(cString: strerror(code)))", at: path,
-                    remedy: "use a file system that has locks")
+                    remedy: "use a file system that supports file locks")
             }
             return nil
         }

@@ -65,7 +65,7 @@ package enum HostLinkFiles {
         else {
             let counts = algorithm.keyByteCounts.map { "\(2 * $0)" }.joined(separator: " or ")
             throw CommandFailure(
-                .badConfiguration, "\(name) is no key for \(algorithm.rawValue)",
+                .badConfiguration, "\(name) is not a valid key for \(algorithm.rawValue)",
                 remedy: "write \(counts) hexadecimal digits, and nothing else but blanks")
         }
         return key

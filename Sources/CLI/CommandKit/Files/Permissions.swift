@@ -33,6 +33,6 @@ package enum Permissions {
         let user = name ?? "user \(geteuid())"
         return Missing(
             what: "\(user) has no permission to \(word) \(path)",
-            remedy: "give it: chown \(user) \(path), or chmod \(mode) \(path)")
+            remedy: "run chown \(user) \(path), or chmod \(mode) \(path)")
     }
 }

@@ -10,7 +10,7 @@ package enum RoutingFile {
         guard let bytes = Files.read(path) else {
             throw CommandFailure(
                 .badConfiguration, "the file cannot be read", at: path,
-                remedy: "name a file that is there; docs/reference/links/routing.md has examples")
+                remedy: "name an existing file; docs/reference/links/routing.md has examples")
         }
         let text = try ConfigurationText.read(bytes, file: path)
         return try RoutingPart.read(

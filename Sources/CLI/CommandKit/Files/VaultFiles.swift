@@ -87,7 +87,7 @@ package enum VaultFiles {
         } catch {
             throw CommandFailure(
                 .unavailable, "\(error)",
-                remedy: "check the folder's owner, and the room on its disk")
+                remedy: "check the folder's owner, and the free space on its disk")
         }
     }
 
@@ -111,7 +111,7 @@ package enum VaultFiles {
                 case .protectedKeysDamaged: (false, "remove the file, and run sunny vault enroll")
                 case .busy: (true, "try again")
                 default:
-                    (false, "the cards and the logs of this node open with this key and no other")
+                    (false, "only this key can decrypt the cards and the logs of this node")
                 }
             throw CommandFailure(
                 isTemporary ? .unavailable : .badConfiguration, "\(error)", remedy: remedy)

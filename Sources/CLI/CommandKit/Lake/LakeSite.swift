@@ -20,7 +20,7 @@ package struct LakeSite: Sendable {
         guard [jurisdiction[...]].isPlain else {
             throw CommandFailure(
                 .usage, "\(jurisdiction) is not the name of a jurisdiction",
-                remedy: "look at node.jurisdiction in a node's configuration")
+                remedy: "check node.jurisdiction in a node's configuration")
         }
         switch part.destination {
         case .folder(let path):

@@ -3,7 +3,7 @@ import ConfigText
 import Glibc
 
 package struct WatchOption: ParsableArguments {
-    @Flag(name: .shortAndLong, help: "Show it again every two seconds, until Ctrl-C.")
+    @Flag(name: .shortAndLong, help: "Refresh the output every two seconds, until Ctrl-C.")
     package var watch = false
 
     package init() {}

@@ -10,7 +10,7 @@ package import Logging
 /// with it.
 package struct SupervisionOptions: ParsableArguments {
     @Option(
-        help: ArgumentHelp("Where to write the addresses once they are bound, as JSON."),
+        help: ArgumentHelp("The file to which the bound addresses are written, as JSON."),
         completion: .file())
     var portsFile: String?
 
@@ -19,10 +19,10 @@ package struct SupervisionOptions: ParsableArguments {
             "End once this file is no longer locked.", visibility: .hidden))
     package var supervisorLock: String?
 
-    @Option(help: "How to log: text or json.")
+    @Option(help: "The log format: text or json.")
     package var log = LogFormat.text
 
-    @Option(help: "The least important lines to log.")
+    @Option(help: "The lowest log level to write.")
     package var logLevel = LogLevel.info
 
     package init() {}

@@ -26,19 +26,20 @@ struct BackupCommand: ParsableCommand {
 
 struct BackupCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Back up all shards at one moment, while payments go on.",
+        commandName: "create",
+        abstract: "Back up all shards to one point in time, without pausing payments.",
         discussion: """
             EXAMPLE:
               sunny backup create --admin 127.0.0.1:8081
               sunny backup create --full --keep 7d --admin 127.0.0.1:8081
 
-            The nodes write it to their backup.destination. It is incremental where a recent \
-            full one is there. Exit code 75 when it fails.
+            The nodes write the backup to their backup.destination. The backup is incremental if a \
+            recent full backup exists. Exit code 75 when it fails.
             """)
 
-    @Flag(help: "Copy all rows.")
+    @Flag(help: "Make a full backup, even if an incremental one is possible.")
     var full = false
-    @Option(help: "When it expires, such as 7d. [default: vault.backup_days]")
+    @Option(help: "The backup's retention period, such as 7d. [default: vault.backup_days]")
     var keep: ValidityArgument?
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -47,14 +48,16 @@ struct BackupCreateCommand: ParsableCommand {
         for _ in 0..<2 {
             do { return try create() } catch let failure as CommandFailure
                 where failure.what.contains("another leader")
-            { Console.progress("\(failure.what); beginning again") }
+            { Console.progress("\(failure.what); retrying") }
         }
         try create()
     }
 
     private func create() throws {
         let input = BackupInput(full: full, keep: keep?.duration.wholeMilliseconds)
-        let id = try node.change(.create, input, remedy: "try again when it is done").line
+        let id = try node.change(
+            .create, input, remedy: "try again when the running backup has ended"
+        ).line
         var progress = ByteProgress()
         while true {
             let page: BackupPage = try node.page("backups")
@@ -79,14 +82,16 @@ struct BackupCreateCommand: ParsableCommand {
 
 struct BackupResumeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "resume", abstract: "Let old work go on although the archive was not read.",
+        commandName: "resume",
+        abstract: "Resume the work that waits for the backup archive after a restart.",
         discussion: """
             EXAMPLE:
               sunny backup resume --admin 127.0.0.1:8081
 
-            After a start of all nodes, deferred payments, captures, refunds, reversals, payouts, \
-            timers and webhooks wait until the archive shows that no restored copy has taken over. \
-            If one has, this command moves money twice.
+            After all nodes have restarted, the cluster reads the backup archive to check that no \
+            restored copy has taken over. Until then, deferred payments, captures, refunds, \
+            reversals, payouts, timers and webhooks wait. This command skips the check. If a copy \
+            has taken over, money then moves twice.
             """)
 
     @OptionGroup var node: AdminOption
@@ -100,7 +105,7 @@ struct BackupResumeCommand: ParsableCommand {
 
 /// Names a destination, and the keys that open it.
 struct ShelfOption: ParsableArguments {
-    @Option(help: "The configuration file of a node, which need not run.", completion: .file())
+    @Option(help: "A node's configuration file. The node need not be running.", completion: .file())
     var config: String
 
     func read<Value>(_ body: (BackupShelf) throws -> Value) throws(CommandFailure) -> Value {
@@ -138,8 +143,8 @@ struct BackupListCommand: ParsableCommand {
             EXAMPLE:
               sunny backup list --config /etc/sunny/node.yaml
 
-            A backup that lacks an object is marked as unusable. It reads only names and \
-            manifests: sunny backup verify also finds objects that are cut or changed.
+            A backup that lacks an object is marked as unusable. This command reads only names and \
+            manifests. sunny backup verify also finds truncated or modified objects.
             """)
 
     @OptionGroup var shelf: ShelfOption
@@ -160,17 +165,17 @@ struct BackupListCommand: ParsableCommand {
 
 struct BackupVerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "verify", abstract: "Read and decrypt all that a restore needs.",
+        commandName: "verify", abstract: "Check that a backup can be read and decrypted.",
         discussion: """
             EXAMPLE:
               sunny backup verify --config /etc/sunny/node.yaml
 
-            Without an id it reads the newest backup, and the log behind it as restore --latest \
-            would; the cluster may run. Exit code 1 names the first object that is missing, cut \
-            or changed.
+            Without an id, the command reads the newest backup and the log after it, as restore \
+            --latest would. The cluster may be running. Exit code 1 when an object is missing, \
+            truncated or modified. The error names the first such object.
             """)
 
-    @Argument(help: "The backup. [default: the newest]")
+    @Argument(help: "The backup's id. [default: the newest]")
     var id: String?
     @OptionGroup var shelf: ShelfOption
     @OptionGroup var output: OutputOption
@@ -193,6 +198,6 @@ struct BackupVerifyCommand: ParsableCommand {
         output.tell(
             report,
             "backup \(report.id) is whole: \(ByteProgress.text(progress.count))"
-                + (report.latest.map { "; so is the log behind it, up to \($0)" } ?? ""))
+                + (report.latest.map { "; so is the log after it, up to \($0)" } ?? ""))
     }
 }

@@ -8,14 +8,15 @@ import Vault
 
 struct BackupKeyringCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keyring", abstract: "Copy the keyring that backups need, and record that.",
+        commandName: "keyring",
+        abstract: "Copy the keyring that a restore needs, and record the copy.",
         discussion: """
             EXAMPLE:
               sunny backup keyring /media/safe --config /etc/sunny/node.yaml
 
-            Run it as the node's user, on one node of each jurisdiction. It replaces an older \
-            copy in the folder. Keep that folder away from the nodes and from the backups. The \
-            alert SunnyKeyringCopyOld says when the keys have changed since.
+            Run it as the node's user, on one node of each jurisdiction. The command replaces an \
+            older copy in the folder. Keep that folder away from the nodes and from the backups. \
+            The alert SunnyKeyringCopyOld fires when the keys have changed since the last copy.
             """)
 
     @Argument(help: "The folder for the copy.", completion: .directory)
@@ -41,13 +42,14 @@ struct BackupKeyringCommand: ParsableCommand {
                 || old.supersedes(keyring)
         {
             throw CommandFailure(
-                .usage, "this keyring is another vault's, or newer than the node's", at: copy.path,
+                .usage, "this keyring is another vault's, or newer than the node's",
+                at: copy.path,
                 remedy: "name another folder")
         }
         do { try copy.write(keyring) } catch {
             throw CommandFailure(
                 .unavailable, "\(error)",
-                remedy: "check the folder's owner, and the room on its disk")
+                remedy: "check the folder's owner, and the free space on its disk")
         }
         if file.backup != nil {
             try file.withDestination {
@@ -71,7 +73,7 @@ struct BackupKeyringCommand: ParsableCommand {
             return
         }
         throw CommandFailure(
-            .usage, "the copy would lie with the node's data, keys or backups", at: found,
+            .usage, "the copy would be stored with the node's data, keys or backups", at: found,
             remedy: "name a folder elsewhere")
     }
 }

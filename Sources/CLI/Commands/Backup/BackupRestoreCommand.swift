@@ -8,29 +8,30 @@ import Settings
 struct BackupRestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
-        abstract: "Fill the empty data folders of a new cluster from a backup.",
+        abstract: "Restore a backup into the empty data folders of a new cluster.",
         discussion: """
             EXAMPLE:
               sunny backup restore --latest ./copy/*/node.yaml
               sunny backup restore --at "2026-12-24 18:00" /etc/sunny/node.yaml
 
-            The new cluster has the original's name, shards, keys and backup.destination, and an \
-            id and addresses of its own. Restore every node to the same moment before any starts.
+            The new cluster needs the original's name, shards, keys and backup.destination. It has \
+            its own id and addresses. Restore every node to the same point in time before you \
+            start any of them.
             """)
 
     @Argument(help: "The configuration files of new nodes.", completion: .file())
     var files: [String]
-    @Option(help: "Return to this backup.")
+    @Option(help: "The id of the backup to restore.")
     var backup: String?
-    @Option(help: "Return to this time in UTC, which may be between backups.")
+    @Option(help: "The point in time to restore, in UTC. It may be between backups.")
     var at: TimeArgument?
-    @Flag(help: "Return to the last state of the cluster or its copies, once stopped.")
+    @Flag(help: "Restore the latest archived state. Stop the cluster and its copies first.")
     var latest = false
     @OptionGroup var output: OutputOption
 
     func validate() throws {
         guard [backup != nil, at != nil, latest].count(where: { $0 }) == 1 else {
-            throw ValidationError("name the moment: --latest, --at TIME, or --backup ID")
+            throw ValidationError("name the point in time: --latest, --at TIME, or --backup ID")
         }
     }
 

@@ -9,9 +9,10 @@ struct BackupWindowCommand: ParsableCommand {
             EXAMPLE:
               sunny backup window --admin 127.0.0.1:8081
 
-            In the window the original may have moved money that the archive lacks. Payouts wait \
-            until the records of each link and bank have passed it, and so do refunds and \
-            captures of older payments.
+            The window of doubt lasts from the last archived entry until the restored cluster \
+            opens. In that time the original may have moved money that the archive does not show. \
+            Payouts wait until the records of each link and bank cover the window. So do refunds \
+            and captures of older payments.
             """)
 
     @OptionGroup var node: AdminOption
@@ -32,13 +33,14 @@ struct BackupWindowCommand: ParsableCommand {
 struct BackupCloseWindowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "close-window",
-        abstract: "Close the window of doubt at a source whose records do not come.",
+        abstract: "Close the window of doubt for a link or bank that sends no records.",
         discussion: """
             EXAMPLE:
               sunny backup close-window acquirer --note "checked in the portal" --dir /tmp/shop
 
-            Ask the counterpart first. The refunds, captures and payouts that wait are then sent, \
-            and are paid twice if the original has made them too.
+            First ask the acquirer or bank which money has moved. Sunny then sends the waiting \
+            refunds, captures and payouts. Any that the original cluster has also sent are paid \
+            twice.
             """)
 
     @Argument(help: "The link, account or bank, as sunny backup window lists it.")

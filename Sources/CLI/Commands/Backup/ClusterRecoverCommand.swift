@@ -11,13 +11,14 @@ import Settings
 struct ClusterRecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Found a new cluster on the survivors of a lost majority.",
+        abstract: "Rebuild a cluster from its surviving nodes after a loss of quorum.",
         discussion: """
             EXAMPLE:
-              sunny cluster recover --from /var/lib/sunny/data ./copy/*/node.yaml
+              sunny cluster recover --from /var/lib/sunny ./copy/*/node.yaml
 
-            Only when the other nodes' disks are gone for good. Without --accept-loss it says \
-            what may be lost, changes nothing, and ends with 1. The survivors stay as they are.
+            Use this command only if the other nodes' disks are permanently lost. Without \
+            --accept-loss, it shows what may be lost, changes nothing, and exits with 1. It never \
+            changes the surviving nodes.
             """)
 
     @Argument(
@@ -28,7 +29,7 @@ struct ClusterRecoverCommand: ParsableCommand {
         parsing: .singleValue, help: "The data folder of a stopped node that has survived.",
         completion: .directory)
     var from: [String]
-    @Flag(help: "Do it.")
+    @Flag(help: "Recover the cluster, and accept the possible loss of data.")
     var acceptLoss = false
     @OptionGroup var output: OutputOption
 
@@ -49,7 +50,8 @@ struct ClusterRecoverCommand: ParsableCommand {
         let locks = try from.map { folder in
             guard let lock = try FileLock(folder + "/lock") else {
                 throw CommandFailure(
-                    .tryAgain, "the node runs", at: folder, remedy: "stop all surviving nodes first"
+                    .tryAgain, "the node is still running", at: folder,
+                    remedy: "stop all surviving nodes first"
                 )
             }
             return lock
@@ -74,11 +76,11 @@ struct ClusterRecoverCommand: ParsableCommand {
             """
             \(table.text)
 
-            Later money is adopted from acquirers and banks. Its ids, metadata and keys are lost,
-            as are later customers and fraud rules, and without an archive later revocations and
-            erasures.
+            Sunny adopts later payments from acquirers and banks. It loses their ids, metadata and
+            keys, and later customers and fraud rules. Without a backup archive, it also loses later
+            revocations and erasures.
 
-            \(acceptLoss ? RestoreTarget.Report.text(report.nodes) : "To go on, add --accept-loss.")
+            \(acceptLoss ? RestoreTarget.Report.text(report.nodes) : "Add --accept-loss to begin.")
             """)
         guard acceptLoss else { throw ExitCode(ExitStatus.failed.rawValue) }
     }

@@ -23,18 +23,18 @@ extension NodeFile {
         guard let backup else {
             throw CommandFailure(
                 .badConfiguration, "\(configuration.name) has no destination for backups",
-                remedy: "set backup.destination in its file")
+                remedy: "set backup.destination in its configuration file")
         }
         do {
             return try body(backup.open(dataFolder: configuration.dataDirectory, isNode: false))
         } catch let failure as CommandFailure { throw failure } catch let error as ArchiveError {
             throw CommandFailure(
                 .failed, "\(error)", at: backup.place,
-                remedy: "sunny backup list shows those that this name and these keys can read")
+                remedy: "sunny backup list shows the backups that this cluster's keys can read")
         } catch {
             throw CommandFailure(
                 .unavailable, "\(error)", at: backup.place,
-                remedy: "look at the destination and at the room on this disk, and try again")
+                remedy: "check the destination and the free space on this disk, and try again")
         }
     }
 }

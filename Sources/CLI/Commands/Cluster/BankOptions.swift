@@ -31,7 +31,10 @@ struct BankOptions: ParsableArguments {
             valueName: "name=folder"))
     var bank: NamedFolder?
 
-    @Option(help: ArgumentHelp("The same for live mode.", valueName: "name=folder"))
+    @Option(
+        help: ArgumentHelp(
+            "The bank for payouts in live mode, and the shared folder of its files.",
+            valueName: "name=folder"))
     var liveBank: NamedFolder?
 
     @Option(

@@ -13,15 +13,15 @@ struct ClusterDrainCommand: ParsableCommand {
               sunny cluster drain us-1 --admin 127.0.0.1:8081
               sunny cluster drain us-1 --undo --admin 127.0.0.1:8081
 
-            The node hands over what it leads within seconds, and is given nothing until --undo. \
-            It keeps its replicas, and takes requests. Where no other node, or none \
-            of the home region, can take over, it is drained all the same, with a warning.
+            The node transfers its leaderships within seconds, and gets no new ones until --undo. \
+            It keeps its replicas, and still accepts requests. If no other node can take over, or \
+            none in the home region, the command drains the node anyway and prints a warning.
             """)
 
-    @Argument(help: "The node.")
+    @Argument(help: "The node's name.")
     var name: String
 
-    @Flag(help: "Let it lead again.")
+    @Flag(help: "End the drain, so that the node can lead again.")
     var undo = false
 
     @OptionGroup var node: AdminOption
@@ -38,36 +38,37 @@ struct ClusterDrainCommand: ParsableCommand {
         try node.check(name)
         let answer = try node.change(
             undo ? .resume : .drain, MemberInput(node: name),
-            remedy: "sunny cluster status tells how the cluster is")
+            remedy: "check the cluster with sunny cluster status")
         output.tell(
             Report(
                 node: name, standing: undo ? "active" : "draining", warning: answer.warning),
             undo
-                ? "\(name) leads again" : "\(name) hands over what it can, and is given nothing",
+                ? "\(name) leads again"
+                : "\(name) hands over the leaderships that it can, and gets no new ones",
             warning: answer.warning)
     }
 }
 
 struct ClusterRemoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Remove a node from the cluster, dead or alive.",
+        commandName: "remove", abstract: "Remove a running or dead node from the cluster.",
         discussion: """
             EXAMPLE:
               sunny cluster remove us-1 --admin 127.0.0.1:8081
 
-            Its replicas go to other nodes first; then it is no member any more, and ends if it \
-            runs. Waits for that and tells how far it is; --no-wait returns at once. It can come \
-            back with an empty data folder, as a new member. Ask another node than the one that \
-            leaves: that one ends before it could tell.
+            The cluster first moves the node's replicas to other nodes. It then removes the node, \
+            whose process exits. The command waits and shows the progress, unless you add \
+            --no-wait. Send it to a node that stays in the cluster. A removed node can join again \
+            as a new member, with an empty data folder.
             """)
 
-    @Argument(help: "The node.")
+    @Argument(help: "The node's name.")
     var name: String
 
-    @Flag(help: "Also when the shards then have fewer replicas than now.")
+    @Flag(help: "Remove the node even if shards are left with fewer replicas.")
     var allowFewerReplicas = false
 
-    @Flag(inversion: .prefixedNo, help: "Wait until it is gone.")
+    @Flag(inversion: .prefixedNo, help: "Wait until the node is removed.")
     var wait = true
 
     @OptionGroup var node: AdminOption
@@ -94,7 +95,7 @@ struct ClusterRemoveCommand: ParsableCommand {
         let member = try before.member(name)
         try refuseItself(before)
         let input = MemberInput(node: name, allowFewerReplicas: allowFewerReplicas)
-        try node.change(.remove, input, remedy: "sunny cluster status tells how the cluster is")
+        try node.change(.remove, input, remedy: "check the cluster with sunny cluster status")
         output.tellProgress("\(name) leaves")
         if wait { try awaitEnd(of: member) }
         let survives = wait ? try? node.page().survivedLosses : nil
@@ -110,7 +111,7 @@ struct ClusterRemoveCommand: ParsableCommand {
                 Console.print(
                     survives == 0
                         ? "no shard survives the loss of another node: sunny cluster join adds one"
-                        : "the shards survive the loss of \(survives) more")
+                        : "the shards survive the loss of \(survives) more of the nodes")
             }
             if wait { Console.print("\(name) is no member any more") }
         }
@@ -121,7 +122,7 @@ struct ClusterRemoveCommand: ParsableCommand {
         let others = page.members.map(\.name).filter { $0 != name }
         guard wait, page.node == name, !others.isEmpty else { return }
         throw CommandFailure(
-            .usage, "\(name) is the node that is asked, and could not tell that it is gone",
+            .usage, "\(name) is the node that is asked, and cannot report its own removal",
             at: "\(try node.address())",
             remedy: "name the admin address of another node (\(others.joined(separator: ", "))), "
                 + "or add --no-wait")
@@ -138,7 +139,7 @@ struct ClusterRemoveCommand: ParsableCommand {
             guard let now = page.members.first(where: { $0.id == member.id }) else { return }
             if now.standing == "leaving" {
                 let moving = page.shards.count { !$0.isSettled || $0.replicas.contains(name) }
-                let text = "\(moving) of \(page.shards.count) shards are on their way"
+                let text = "\(moving) of \(page.shards.count) shards are moving"
                 if text != last { output.tellProgress(text) }
                 last = text
             } else {
@@ -146,9 +147,9 @@ struct ClusterRemoveCommand: ParsableCommand {
                 guard unheardCount < Self.unheardCountMax else {
                     throw CommandFailure(
                         .tryAgain,
-                        "\(name) leaves, and the node that is asked has not heard of it yet",
+                        "\(name) is being removed, but the asked node does not know that yet",
                         at: "\(try node.address())",
-                        remedy: "ask another node how far it is: sunny cluster members")
+                        remedy: "check the progress at another node: sunny cluster members")
                 }
             }
             usleep(Self.lookMicroseconds)
@@ -162,9 +163,9 @@ struct ClusterRemoveCommand: ParsableCommand {
             guard error.status == .unavailable else { throw error }
             throw CommandFailure(
                 .unavailable,
-                "\(name) leaves, but the node that was asked does not answer any more",
+                "\(name) is being removed, but the node that was asked does not answer any more",
                 at: error.place,
-                remedy: "it continues; ask another node: sunny cluster members")
+                remedy: "it continues; check the removal at another node: sunny cluster members")
         }
     }
 }

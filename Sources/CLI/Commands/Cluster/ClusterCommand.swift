@@ -100,14 +100,14 @@ struct ClusterTransferCommand: ParsableCommand {
             EXAMPLE:
               sunny cluster transfer 0 --to us-1 --admin 127.0.0.1:8081
 
-            Any node may be asked. Requests under way wait for the new leader; nothing is lost. \
-            Elections may move it again.
+            You can send this command to any node. Requests in flight wait for the new leader, and \
+            none is lost. A later election may move the leadership again.
             """)
 
     @Argument(help: "The shard's number, as `sunny cluster shards` lists it.")
     var shard: Int
 
-    @Option(help: "The new leader.")
+    @Option(help: "The name of the node that becomes the leader.")
     var to: String
 
     @OptionGroup var node: AdminOption
@@ -122,7 +122,7 @@ struct ClusterTransferCommand: ParsableCommand {
         try node.check(to)
         let answer = try node.change(
             .transfer, TransferInput(shard: shard, to: to),
-            remedy: "look at who leads it: sunny cluster shards")
+            remedy: "check the shard's leader: sunny cluster shards")
         output.tell(Report(shard: shard, leader: to), answer.line, warning: answer.warning)
     }
 }

@@ -13,8 +13,8 @@ struct ClusterFlagsCommand: ParsableCommand {
               sunny cluster flags set rebalancing off --admin 127.0.0.1:8081
               sunny cluster flags unset rebalancing --admin 127.0.0.1:8081
 
-            Any node takes the change; every node applies it within moments. \
-            An unset flag has its default.
+            You can send a change to any node. All nodes apply it within moments. An unset flag \
+            has its default.
             """,
         subcommands: [
             ClusterFlagsListCommand.self, ClusterFlagsSetCommand.self,
@@ -66,10 +66,10 @@ struct ClusterFlagsSetCommand: ParsableCommand {
               sunny cluster flags set state_checksums off --admin 127.0.0.1:8081
             """)
 
-    @Argument(help: "The flag.")
+    @Argument(help: "The flag's name.")
     var name: String
 
-    @Argument(help: "on or off.")
+    @Argument(help: "The value: on or off.")
     var value: String
 
     @OptionGroup var node: AdminOption
@@ -79,12 +79,12 @@ struct ClusterFlagsSetCommand: ParsableCommand {
         let flag = try ClusterFlagsCommand.flag(name)
         guard ["on", "off"].contains(value) else {
             throw CommandFailure(
-                .usage, "\(flag.name) is a switch, and \(value) is no value of it",
+                .usage, "\(flag.name) is a switch, and cannot have the value \(value)",
                 remedy: "write on or off")
         }
         try node.change(
             .flag, SwitchInput(name: flag.name, value: value),
-            remedy: "sunny cluster status tells how the cluster is")
+            remedy: "check the cluster with sunny cluster status")
         output.tell(
             FlagReport(name: flag.name, isOn: value == "on", isSet: true),
             "\(flag.name) is \(value)")
@@ -99,7 +99,7 @@ struct ClusterFlagsUnsetCommand: ParsableCommand {
               sunny cluster flags unset state_checksums --admin 127.0.0.1:8081
             """)
 
-    @Argument(help: "The flag.")
+    @Argument(help: "The flag's name.")
     var name: String
 
     @OptionGroup var node: AdminOption
@@ -109,7 +109,7 @@ struct ClusterFlagsUnsetCommand: ParsableCommand {
         let flag = try ClusterFlagsCommand.flag(name)
         try node.change(
             .flag, SwitchInput(name: flag.name, value: nil),
-            remedy: "sunny cluster status tells how the cluster is")
+            remedy: "check the cluster with sunny cluster status")
         output.tell(
             FlagReport(name: flag.name, isOn: flag.defaultValue, isSet: false),
             "\(flag.name) is \(flag.defaultValue ? "on" : "off"), as by default")

@@ -18,9 +18,9 @@ struct ClusterInitCommand: ParsableCommand {
                 --node us-1@us=10.0.1.1:7001 --node ap-1@ap=10.0.2.1:7001
               sunny cluster init ./copy --like safe/node.yaml --node eu-1@eu=10.1.0.1:7001
 
-            Makes a folder for each node, to be copied to its machine, and a folder with the \
-            cluster's authority, to be kept where no node is. Starts nothing and overwrites \
-            nothing.
+            Creates a folder for each node, which you copy to the node's machine. Also creates a \
+            folder with the cluster's certificate authority (CA). Keep that folder off the nodes. \
+            The command starts no node and overwrites no file.
             """)
 
     @Argument(help: "The folder to create.", completion: .directory)
@@ -29,8 +29,8 @@ struct ClusterInitCommand: ParsableCommand {
     @Option(
         name: .customLong("node"), parsing: .singleValue,
         help: """
-            A node: NAME@REGION=HOST:PORT, where its peers reach it; NAME@REGION/ZONE=HOST:PORT \
-            where a region has parts that fail by themselves.
+            A node and its peer address: NAME@REGION=HOST:PORT, or NAME@REGION/ZONE=HOST:PORT with \
+            an availability zone. Repeat it for each node.
             """)
     var nodes: [NodeArgument]
 
@@ -46,8 +46,9 @@ struct ClusterInitCommand: ParsableCommand {
     @Option(
         parsing: .singleValue,
         help: """
-            For a restore: take the settings from this file of a node of the original, and the \
-            files that it names from beside it. Repeat it for each jurisdiction.
+            For a restore: the configuration file of a node of the original cluster. The new nodes \
+            get its settings, and copies of the files that it names in its folder. Repeat it for \
+            each jurisdiction.
             """, completion: .file())
     var like: [String] = []
 
@@ -83,7 +84,7 @@ struct ClusterInitCommand: ParsableCommand {
             throw ValidationError("two nodes have the same name")
         }
         guard !nodes.contains(where: { $0.name == "authority" }) else {
-            throw ValidationError("the authority's folder has that name")
+            throw ValidationError("a node cannot have the name of the authority's folder")
         }
         guard Set(nodes.map(\.address)).count == nodes.count else {
             throw ValidationError("two nodes have the same address")
@@ -132,7 +133,7 @@ struct ClusterInitCommand: ParsableCommand {
         try hardenProcess()
         guard !Files.exists(folder) else {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: folder,
+                .usage, "this path exists already, and nothing is overwritten", at: folder,
                 remedy: "name another folder; for new certificates: sunny cluster renew \(folder)")
         }
         let cluster = NewCluster(nodes: nodes, dataDirectory: data.path)
@@ -167,7 +168,8 @@ struct ClusterInitCommand: ParsableCommand {
                 })
             else {
                 throw CommandFailure(
-                    .usage, "\(node.name) is in \(jurisdiction), and no file of --like is",
+                    .usage,
+                    "\(node.name) is in \(jurisdiction), and no file of --like is for it",
                     remedy: "add --like with the file of a node of \(jurisdiction)")
             }
             try taken.take(&listeners[index], like: model.file, for: node)
@@ -222,7 +224,7 @@ struct ClusterInitCommand: ParsableCommand {
 
             \(like.isEmpty ? startSteps(first, merchant) : restoreSteps)
 
-            Keep \(folder)/authority where no node is: its key admits any node to the cluster.
+            Keep \(folder)/authority off the nodes: its key admits any node to the cluster.
             The nodes' certificates are valid for \(certificates.validity).
             \(renewalStep(first.file.credentials?.signer))
             """
@@ -230,15 +232,15 @@ struct ClusterInitCommand: ParsableCommand {
 
     private func startSteps(_ draft: NodeDraft, _ merchant: MerchantKeys?) -> String {
         let first = nodes[0].name
-        let vaultStep = draft.usesHSM ? hsmStep : " and the key of the cards."
+        let vaultStep = draft.usesHSM ? hsmStep : " and the key that encrypts cards."
         let shop = merchant.map { "Secret key of the first shop, shown this once: \($0.apiKey)" }
         return """
-            1. Look through \(draft.path); docs/reference/configuration.md explains every key.
-               Settings that are the same on every node have to stay so.
+            1. Review \(draft.path); docs/reference/configuration.md explains every key.
+               Keep the cluster-wide settings the same on every node.
             2. Copy each folder, such as \(folder)/\(first), to its node's machine, for its owner
                only: it holds the node's key\(vaultStep)
             3. Start each node there:      sunny node --config \(first)/node.yaml
-            4. See that they found others: sunny cluster status --config \(first)/node.yaml
+            4. Check that they connect:    sunny cluster status --config \(first)/node.yaml
             5. See what live money needs:  sunny doctor --config \(first)/node.yaml
 
             \(shop ?? "Then make a live key: sunny merchants create --name NAME --mode live")
@@ -256,24 +258,24 @@ struct ClusterInitCommand: ParsableCommand {
     private var restoreSteps: String {
         """
         1. Copy each folder to its node's machine, for its owner only.
-        2. Give each node the original's keyring, and its HSM the key: sunny vault enroll --share
-        3. Fill each node before any starts: sunny backup restore --latest NAME/node.yaml
+        2. Copy the original's keyring to each node, and run there: sunny vault enroll --share
+        3. Restore each node before any starts: sunny backup restore --latest NAME/node.yaml
         """
     }
 
     private func renewalStep(_ signerAddress: SocketAddress?) -> String {
         guard let signerAddress else {
             return """
-                sunny cluster renew makes new ones in \(folder), and SIGHUP lets a node read its
-                own again. With sunny cluster signer nodes renew theirs by themselves.
+                sunny cluster renew issues new ones in \(folder), and SIGHUP makes a node reload
+                its certificate. With sunny cluster signer, nodes renew them automatically.
                 """
         }
         return """
-            Nodes renew theirs by themselves while the signer runs:
+            Nodes renew their certificates automatically while the signer runs:
 
               sunny cluster signer --folder \(folder)/authority --listen \(signerAddress)
 
-            One that is over is made anew by sunny cluster renew \(folder).
+            Replace an expired certificate with sunny cluster renew \(folder).
             """
     }
 }

@@ -9,23 +9,23 @@ import Topology
 
 struct ClusterJoinCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "join", abstract: "Create the files of a further node.",
+        commandName: "join", abstract: "Create the configuration and certificate of a new node.",
         discussion: """
             EXAMPLE:
               sunny cluster join ./shop --node eu-2@eu=10.0.0.2:7001
 
-            In the folder that `sunny cluster init` made: a folder for the new node, with its \
-            certificate and a file like those of the others. Copied to its machine and started, \
-            the node joins by itself; shards that have too few replicas, or could be spread \
-            better, get one there.
+            Adds a folder for the new node to the folder that `sunny cluster init` made. It holds \
+            the node's certificate, and a configuration file based on an existing node's. Copy it \
+            to the node's machine and start the node, which joins automatically. The cluster then \
+            places replicas there for shards that have too few, or to spread them better.
 
-            Paths stay as they are written, and files that they name in the other node's folder \
-            are copied. listen.https and monitoring keep their ports, or get the next free ones on \
-            a machine that has a node already.
+            The new file keeps the paths of the existing one. The command copies the files that \
+            they name in the existing node's folder. listen.https and monitoring keep their ports, \
+            or get the next free ones on a machine that already has a node.
 
-            The new node's file lists all nodes of the folder, so that it can ask any of them. It \
-            is added to the lists of the others, too: to the files in the folder, which are read \
-            at a node's next start, and matter only to one that has lost its disk.
+            The new file lists all nodes of the folder, so that the node can join through any of \
+            them. The command also adds the new node to the other nodes' files in the folder. A \
+            node needs that entry only to join again after losing its disk.
             """)
 
     @Argument(help: "The folder that `sunny cluster init` made.", completion: .directory)
@@ -37,7 +37,7 @@ struct ClusterJoinCommand: ParsableCommand {
     @Option(help: "The jurisdiction of a new region. [default: that of the first node]")
     var jurisdiction: String?
 
-    @Option(help: "A name for its machine, if that has several nodes: they fail together.")
+    @Option(help: "The machine's name, if it runs several nodes. They form one failure domain.")
     var machine: String?
 
     @OptionGroup var certificates: ValidityOption
@@ -73,13 +73,13 @@ struct ClusterJoinCommand: ParsableCommand {
         let own = "\(folder)/\(node.name)"
         guard !Files.exists(own) else {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: own,
+                .usage, "this path exists already, and nothing is overwritten", at: own,
                 remedy: "name the node differently")
         }
         let others = try others()
         guard let oldest = others.first else {
             throw CommandFailure(
-                .usage, "there is no node of a cluster", at: folder,
+                .usage, "this folder has no node of a cluster", at: folder,
                 remedy: "name the folder that sunny cluster init made")
         }
         let law = try jurisdiction(among: others) ?? oldest.file.configuration.jurisdiction
@@ -175,7 +175,7 @@ struct ClusterJoinCommand: ParsableCommand {
         throw CommandFailure(
             .usage, "\(other.profile.name) has the address \(node.address)", at: folder,
             remedy: "give \(node.name) another port; if \(other.profile.name) was removed from the "
-                + "cluster, take its folder away first")
+                + "cluster, remove its folder first")
     }
 
     private func listeners(
@@ -282,7 +282,7 @@ struct ClusterJoinCommand: ParsableCommand {
         guard !kept.isEmpty else { return nil }
         return "\(node.name) was not added to cluster.nodes of "
             + kept.map(\.path).joined(separator: ", ")
-            + ": add it there by hand, if there is room; a node that has lost its disk asks those"
+            + ": add it by hand, unless the list is full; a node with a lost disk joins through it"
     }
 
     private func nextSteps(_ own: String, _ updated: [ModelNode], vault: String?) -> String {
@@ -292,15 +292,15 @@ struct ClusterJoinCommand: ParsableCommand {
 
               \(enrollment)sunny node --config \(node.name)/node.yaml
 
-            It joins by itself. See it arrive: sunny cluster members --config \(own)/node.yaml
+            The node joins automatically. Check: sunny cluster members --config \(own)/node.yaml
             """
         if !updated.isEmpty {
             let names = updated.map(\.name).joined(separator: ", ")
             text += """
 
 
-                It was added to the nodes to ask in the files of \(names) in \(folder),
-                which matter to a node that has lost its disk: copy them when you are there.
+                The node was added to cluster.nodes in the files of \(names) in \(folder).
+                Copy these files to their machines. A node needs them only after losing its disk.
                 """
         }
         return text

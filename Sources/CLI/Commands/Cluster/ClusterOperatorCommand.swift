@@ -7,7 +7,7 @@ import NodeTLS
 
 struct ClusterOperatorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "operator", abstract: "Make and revoke certificates of operators.",
+        commandName: "operator", abstract: "Create and revoke operators' certificates.",
         discussion: """
             EXAMPLE:
               sunny cluster operator create anna --folder ./shop/authority --into ~/.sunny/shop
@@ -18,15 +18,15 @@ struct ClusterOperatorCommand: ParsableCommand {
 
 struct ClusterOperatorRevokeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "End an operator's rights at every node.",
+        commandName: "revoke", abstract: "Revoke an operator's certificates on all nodes.",
         discussion: """
             EXAMPLE:
               sunny cluster operator revoke anna --admin 127.0.0.1:8081 --operator ~/.sunny/shop
 
-            Every certificate of this name is refused from then on, also a later one: give the \
-            next one another name. Changes that need no certificate stay open to all users of a \
-            node's machine, unless operators.required is set. sunny cluster status lists the \
-            revoked names.
+            The cluster then rejects every certificate with this name, even one that is issued \
+            later. Give the operator's next certificate another name. Unless operators.required is \
+            set, all users of a node's machine can still make the changes that need no \
+            certificate. sunny cluster status lists the revoked names.
             """)
 
     @Argument(help: "The name in the operator's certificate, as sunny audit shows it.")
@@ -44,7 +44,7 @@ struct ClusterOperatorRevokeCommand: ParsableCommand {
     func run() throws {
         let answer = try node.change(
             .revoke, RevocationInput(operator: name),
-            remedy: "sunny cluster status tells how the cluster is")
+            remedy: "check the cluster with sunny cluster status")
         output.tell(
             Report(operator: name, warning: answer.warning), answer.line, warning: answer.warning)
     }
@@ -52,22 +52,24 @@ struct ClusterOperatorRevokeCommand: ParsableCommand {
 
 struct ClusterOperatorCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Make an operator's certificate and key.",
+        commandName: "create", abstract: "Create an operator's certificate and key.",
         discussion: """
             EXAMPLE:
               sunny cluster operator create anna --folder ./shop/authority --into ~/.sunny/shop
               export SUNNY_OPERATOR=~/.sunny/shop
               sunny merchants create --name "Corner Shop" --admin 127.0.0.1:8081
 
-            Commands sign what they change with it, and sunny audit shows who changed what. Run \
-            this where the cluster's authority is kept, and give the folder to its owner only.
+            Commands sign each change with the certificate, and sunny audit shows the operator of \
+            each change. Run this command on the machine that has the cluster's certificate \
+            authority (CA). Give the new folder only to that operator.
             """)
 
-    @Argument(help: "Who it is for: a-z, digits, dots, dashes, underscores.")
+    @Argument(help: "The operator's name: a-z, digits, dots, dashes, underscores.")
     var name: String
 
     @Option(
-        help: "The authority's folder, which `sunny cluster init` made.", completion: .directory)
+        help: "The certificate authority's folder, from `sunny cluster init`.",
+        completion: .directory)
     var folder: String
 
     @Option(help: "The folder to create.", completion: .directory)
@@ -86,12 +88,12 @@ struct ClusterOperatorCreateCommand: ParsableCommand {
         try hardenProcess()
         guard Files.exists(folder + "/authority.key") else {
             throw CommandFailure(
-                .usage, "no authority's key is here", at: folder,
-                remedy: "name the folder authority that sunny cluster init made")
+                .usage, "this folder has no authority's key", at: folder,
+                remedy: "name the authority's folder, which sunny cluster init made")
         }
         guard !Files.exists(into) else {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: into,
+                .usage, "this path exists already, and nothing is overwritten", at: into,
                 remedy: "name another folder")
         }
         let authority = try ClusterFiles.authority(of: "", in: folder)
@@ -101,7 +103,7 @@ struct ClusterOperatorCreateCommand: ParsableCommand {
             """
             \(into) has the certificate and the key of \(name), an operator of \
             \(authority.cluster).
-            Commands take it from --operator \(into), or from the environment:
+            Give commands --operator \(into), or set this variable:
 
               export SUNNY_OPERATOR=\(Files.absolute(into))
             """)

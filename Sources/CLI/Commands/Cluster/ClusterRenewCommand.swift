@@ -13,8 +13,9 @@ struct ClusterRenewCommand: ParsableCommand {
             EXAMPLE:
               sunny cluster renew ./shop
 
-            In the folder that `sunny cluster init` made. Copy each node's tls folder to its \
-            machine, and send the node SIGHUP; links that are up go on.
+            Writes the certificates into the folder that `sunny cluster init` made. Copy each \
+            node's tls folder to its machine, and send the node SIGHUP. Open connections stay \
+            open.
             """)
 
     @Argument(help: "The folder that `sunny cluster init` made.", completion: .directory)
@@ -39,7 +40,7 @@ struct ClusterRenewCommand: ParsableCommand {
         try hardenProcess()
         guard Files.exists(folder + "/authority/authority.key") else {
             throw CommandFailure(
-                .usage, "there is no authority of a cluster", at: folder,
+                .usage, "this folder has no certificate authority", at: folder,
                 remedy: "name the folder that sunny cluster init made")
         }
         var nodes: [Report.Node] = []
@@ -60,7 +61,7 @@ struct ClusterRenewCommand: ParsableCommand {
         }
         guard !nodes.isEmpty else {
             throw CommandFailure(
-                .usage, "there is no node of a cluster", at: folder,
+                .usage, "this folder has no node of a cluster", at: folder,
                 remedy: "name the folder that sunny cluster init made")
         }
         output.tell(

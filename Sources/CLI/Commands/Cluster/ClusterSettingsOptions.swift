@@ -79,10 +79,10 @@ struct ClusterSettingsOptions: ParsableArguments {
         help: "The replicas of each shard, if there are enough nodes: 1, 3, 5 or 7. [default: 5]")
     var replicas: Int?
 
-    @Flag(help: "For real cards: the keys are in an HSM, which `sunny vault init` prepares.")
+    @Flag(help: "Keep the keys in an HSM, as real cards require. `sunny vault init` prepares it.")
     var production = false
 
-    @Option(help: "Where sunny cluster signer will listen, HOST:PORT, to renew certificates.")
+    @Option(help: "The HOST:PORT of sunny cluster signer, which renews the nodes' certificates.")
     var signer: String?
 
     @Option(help: "The API's certificate and its chain, in PEM.", completion: .file())
@@ -96,10 +96,11 @@ struct ClusterSettingsOptions: ParsableArguments {
 
     @Option(
         name: .customLong("trusted-proxy"), parsing: .singleValue,
-        help: "A load balancer's address or range, which may name its clients. May be repeated.")
+        help:
+            "The IP address or range of a trusted load balancer. May be repeated.")
     var trustedProxies: [String] = []
 
-    @Flag(help: "Connections to the API begin with a PROXY header.")
+    @Flag(help: "Expect a PROXY protocol header on connections to the API.")
     var proxyProtocol = false
 
     @Option(help: "The port of health and metrics, on all addresses. Makes a token for metrics.")

@@ -13,23 +13,25 @@ struct ClusterSignerCommand: ParsableCommand {
             EXAMPLE:
               sunny cluster signer --folder ./shop/authority --listen 10.0.8.1:7100
 
-            Run it on a machine of its own: the authority's key admits any node. A node \
-            whose file has cluster.tls.signer gets a certificate for a new key, for the name in \
-            the certificate that it shows and no other. Names of nodes in the file excluded of the \
-            folder, one a line, get none; it is read for each request.
+            Run the signer on a separate machine, because the authority's key can admit any node. \
+            A node with cluster.tls.signer requests a certificate for a new key. The signer issues \
+            it only for the name in the node's current certificate. To refuse nodes, list their \
+            names, one per line, in the file `excluded` in the authority's folder. The signer \
+            reads that file for each request.
             """)
 
     @Option(
-        help: "The authority's folder, which `sunny cluster init` made.", completion: .directory)
+        help: "The certificate authority's folder, from `sunny cluster init`.",
+        completion: .directory)
     var folder: String
 
-    @Option(help: "Where nodes reach it; port 0 lets the system choose.")
+    @Option(help: "The HOST:PORT to listen on. Port 0 picks a free port.")
     var listen: String
 
-    @Option(help: "Where /metrics and /livez are, on the loopback; port 0 lets the system choose.")
+    @Option(help: "The loopback address of /metrics and /livez. Port 0 picks a free port.")
     var admin = "127.0.0.1:7101"
 
-    @Option(help: "How long its certificates are valid, from 10s to 90d.")
+    @Option(help: "The validity period of the certificates, from 10s to 90d.")
     var validity = ValidityArgument.ofSigner
 
     @OptionGroup var supervision: SupervisionOptions
@@ -45,8 +47,8 @@ struct ClusterSignerCommand: ParsableCommand {
         }
         guard validity.duration <= ClusterAuthority.nodeValidity else {
             throw ValidationError(
-                "--validity takes up to \(ValidityArgument.ofNodes): a certificate that is renewed "
-                    + "by itself ends by itself, too")
+                "--validity takes up to \(ValidityArgument.ofNodes): the signer issues only "
+                    + "short-lived certificates")
         }
     }
 

@@ -10,10 +10,10 @@ import Topology
 struct RuleOptions: ParsableArguments {
     enum Goal: String, CaseIterable, ExpressibleByArgument { case zone, region, none }
 
-    @Option(help: "The region where the shard is led, or none.")
+    @Option(help: "The home region, which has the shard's leader, or none.")
     var home: String?
 
-    @Option(help: "The loss that leaves the shard a majority.")
+    @Option(help: "The survival goal: the outage in which the shard keeps its quorum.")
     var survive: Goal?
 
     var isEmpty: Bool { home == nil && survive == nil }
@@ -28,9 +28,9 @@ struct ClusterSplitCommand: ParsableCommand {
               sunny cluster split --to 32 --admin 127.0.0.1:8081
               sunny cluster split 3 --jurisdiction br --admin 127.0.0.1:8081
 
-            A new shard takes the upper part of the slots, with their merchants; in another \
-            jurisdiction, only slots without merchants. Shards never merge. The command waits for \
-            the end; a split that has begun goes on without it.
+            A new shard takes the upper slots, with their merchants. A new shard in another \
+            jurisdiction can take only slots without merchants. Shards never merge. The command \
+            waits until the split has ended. If you interrupt it, the split continues.
             """)
 
     @Argument(help: "The shard's number, as `sunny cluster shards` lists it.")
@@ -39,7 +39,7 @@ struct ClusterSplitCommand: ParsableCommand {
     @Option(help: "The first slot of the new shard. [default: the middle]")
     var at: Int?
 
-    @Option(help: "Halve the widest shards until there are so many.")
+    @Option(help: "The number of shards to reach, by halving those with the most slots.")
     var to: Int?
 
     @Option(help: "The new shard's jurisdiction. [default: the same]")
@@ -114,7 +114,9 @@ struct ClusterSplitCommand: ParsableCommand {
         }
         output.tell(
             Report(splits: begun, shards: page.ranges.count),
-            wait ? "the cluster has \(page.ranges.count) shards" : "sunny cluster status shows it")
+            wait
+                ? "the cluster has \(page.ranges.count) shards"
+                : "sunny cluster status shows the progress")
     }
 
     /// The next shard to halve for --to, if one may begin now.
@@ -174,14 +176,15 @@ extension ClusterPage {
 
 struct ClusterPlaceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "place", abstract: "Change the home or the survival goal of shards.",
+        commandName: "place", abstract: "Change the home region or the survival goal of shards.",
         discussion: """
             EXAMPLE:
               sunny cluster place 2 3 --home eu-north --survive region --admin 127.0.0.1:8081
 
-            Replicas and leaders follow in the background; `sunny cluster shards` shows them. A \
-            rule that the nodes cannot keep is refused. The nodes' files stay as they are. A shard \
-            keeps its jurisdiction: `sunny cluster split --jurisdiction` makes one in another.
+            The cluster moves replicas and leaders in the background, as `sunny cluster shards` \
+            shows. It refuses a rule that its nodes cannot satisfy. The configuration files do not \
+            change. A shard keeps its jurisdiction. `sunny cluster split --jurisdiction` creates a \
+            shard in another one.
             """)
 
     @Argument(help: "The shards' numbers.")
@@ -211,6 +214,7 @@ struct ClusterPlaceCommand: ParsableCommand {
             Report(
                 shards: shards, home: rule.home, survive: rule.survive?.rawValue,
                 warning: answer.warning),
-            "the rule is changed; replicas and leaders follow", warning: answer.warning)
+            "the rule is changed; replicas and leaders move in the background",
+            warning: answer.warning)
     }
 }

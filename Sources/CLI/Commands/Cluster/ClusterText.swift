@@ -62,12 +62,12 @@ enum ClusterText {
             "\(setting) in the files of \(nodes.joined(separator: ", ")) differ from this node's"
         }
         if let holder = page.heldBackBy {
-            lines.append("\(holder) runs an older release, and keeps what is new from being used")
+            lines.append("\(holder) runs an older release, which blocks the new release's features")
         }
         if let reason = page.archiveAwaited {
             lines.append(
                 "work from before the start waits for the archive: \(reason); "
-                    + "if no copy has taken over, sunny backup resume lets it go on")
+                    + "if no copy has taken over, sunny backup resume releases the work")
         }
         lines += (page.linksWithoutCredential ?? []).map {
             "the link \($0) has no credential, and takes no payment: sunny links credentials set"
@@ -166,7 +166,7 @@ enum ClusterText {
         switch (shard.isServing, shard.holdsLease) {
         case (true, true): "leads, with a lease"
         case (true, false): "leads, and asks its peers before it reads"
-        case (false, _): "leads, and takes up the work"
+        case (false, _): "leads, but does not serve yet"
         }
     }
 }

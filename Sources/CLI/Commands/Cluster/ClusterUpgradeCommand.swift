@@ -7,24 +7,25 @@ import Primitives
 struct ClusterUpgradeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
-        abstract: "Bring node after node to this release, and go back if it does harm.",
+        abstract: "Run a rolling upgrade to this release, with automatic rollback.",
         discussion: """
             EXAMPLE:
               sunny cluster upgrade --install './install 0.4.0' --revert './install 0.3.0'
               sunny cluster upgrade --confirm
 
-            Run the new release's sunny. Your commands get the node in $SUNNY_NODE and \
-            $SUNNY_HOST, and restart it. The cluster's version is held until --confirm; until \
-            then --abort goes back. Exit code 1 when it went back by itself.
+            Run this command with the new release's sunny. It runs your --install or --revert \
+            command for each node, with $SUNNY_NODE and $SUNNY_HOST set. Your command has to \
+            restart that node. The cluster version does not rise until --confirm. Until then, \
+            --abort rolls back. Exit code 1 after an automatic rollback.
             """)
 
     @Option(help: "A shell command that restarts one node with this release.")
     var install: String?
     @Option(help: "A shell command that restarts one node with the former release.")
     var revert: String?
-    @Flag(help: "Raise the cluster's version. There is no way back afterwards.")
+    @Flag(help: "Raise the cluster version. You cannot roll back afterwards.")
     var confirm = false
-    @Flag(help: "Take all nodes back by --revert.")
+    @Flag(help: "Roll all nodes back with the --revert command.")
     var abort = false
     @OptionGroup var limits: UpgradeLimits
     @OptionGroup var node: AdminOption
@@ -51,25 +52,26 @@ struct ClusterUpgradeCommand: ParsableCommand {
         guard install != nil || page.isUpgrading else {
             throw CommandFailure(
                 .usage, "no upgrade waits for its confirmation",
-                remedy: "one that is confirmed cannot go back")
+                remedy: "a confirmed upgrade cannot go back")
         }
         let upgrade = RollingUpgrade(node: node, limits: limits, output: output, cluster: page)
         if confirm {
             try node.change(
-                .version, VersionInput(), remedy: "upgrade all nodes first, or go back with --abort"
+                .version, VersionInput(),
+                remedy: "upgrade all nodes first, or roll back with --abort"
             )
             try node.setUpgradeHold(false)
             return try tell("confirmed", "the upgrade is confirmed")
         }
         guard let install else {
             try upgrade.revert(upgrade.order, by: revert!)
-            return try tell("reverted", "all nodes are back")
+            return try tell("reverted", "all nodes are rolled back")
         }
         try checkVersions(page)
         guard let reason = try upgrade.run(install, revert: revert!) else {
             return try tell("held", "all nodes are upgraded; end it with --confirm or --abort")
         }
-        try tell("reverted", "the upgrade went back: \(reason)", reason: reason)
+        try tell("reverted", "the upgrade was rolled back: \(reason)", reason: reason)
         throw ExitCode(ExitStatus.failed.rawValue)
     }
 
@@ -98,12 +100,14 @@ struct ClusterUpgradeCommand: ParsableCommand {
 }
 
 struct UpgradeLimits: ParsableArguments {
-    @Option(help: "How long requests are watched, before and behind each node.")
+    @Option(help: "How long to watch requests before the upgrade, and after each node.")
     var observe = DurationArgument.seconds(30)
     @Option(help: "How long a node has to catch up.")
     var timeout = DurationArgument.minutes(10)
-    @Option(help: "The rise of a node's failed requests that stops it, in per cent of all.")
+    @Option(help: "Roll back if a node's error rate rises by more percentage points than this.")
     var maxErrors: UInt8 = 1
-    @Option(help: "The factor on the p99 that stops it, above a quarter of a second.")
+    @Option(
+        help:
+            "Roll back if a node's p99 latency grows by more than this factor, and exceeds 250 ms.")
     var maxSlowdown: UInt8 = 3
 }

@@ -13,12 +13,12 @@ struct ClusterVersionCommand: ParsableCommand {
               sunny cluster version --admin 127.0.0.1:8081
               sunny cluster version --raise --admin 127.0.0.1:8081
 
-            What is new in a release is used once every node runs it. The cluster's version then \
-            rises by itself, unless cluster.upgrade is manual: then --raise does it. Afterwards no \
-            older release can run a node.
+            The cluster uses a release's new features once every node runs that release. The \
+            cluster version then rises automatically. If cluster.upgrade is manual, raise it with \
+            --raise. Afterwards, no node can run an older release.
             """)
 
-    @Flag(help: "Raise it to the newest version that all nodes support.")
+    @Flag(help: "Raise the cluster version to the newest that all nodes support.")
     var raise = false
 
     @OptionGroup var node: AdminOption
@@ -52,8 +52,8 @@ struct ClusterWaitCommand: ParsableCommand {
             EXAMPLE:
               systemctl restart sunny && sunny cluster wait --config /etc/sunny/node.yaml
 
-            Between two restarts: a node that was started again has to hold what was committed \
-            meanwhile before the next one may go. Exit code 75 when that takes too long.
+            Run this command between the steps of a rolling restart. A restarted node has to catch \
+            up before you stop the next one. Exit code 75 at the timeout.
             """)
 
     @Option(help: "How long to wait.")
@@ -83,7 +83,7 @@ struct ClusterWaitCommand: ParsableCommand {
             guard CivilClock.now < end else {
                 throw CommandFailure(
                     .tryAgain, "not ready after \(timeout.seconds) seconds: \(text)",
-                    at: "\(try node.address())", remedy: "sunny cluster status tells more")
+                    at: "\(try node.address())", remedy: "sunny cluster status has the details")
             }
             usleep(Self.lookMicroseconds)
         }

@@ -12,8 +12,8 @@ struct FeaturesCommand: ParsableCommand {
               sunny features --dir /tmp/shop
               sunny features set compression 25% --dir /tmp/shop
 
-            The narrowest rule decides: a merchant's, then a region's, then that for all. \
-            Without a rule a feature is on.
+            The most specific rule applies: the merchant's, then the region's, then the rule for \
+            all merchants. Without a rule a feature is on.
             """,
         subcommands: [ListRules.self, SetRule.self, UnsetRule.self, ResetRules.self],
         defaultSubcommand: ListRules.self)
@@ -35,7 +35,8 @@ private struct ListRules: ParsableCommand {
     func run() throws {
         if let merchant, MerchantID(merchant) == nil {
             throw CommandFailure(
-                .usage, "--merchant is no merchant's id", remedy: "sunny merchants list shows them")
+                .usage, "--merchant is not a merchant's id",
+                remedy: "sunny merchants list shows them")
         }
         let page: FeaturesPage = try node.page(
             "features?" + PercentCoding.query([("merchant", merchant)]))
@@ -70,7 +71,7 @@ private struct ListRules: ParsableCommand {
 private struct NamedFlag: ParsableArguments {
     private static let names = FeatureFlag.allCases.map(\.rawValue)
 
-    @Argument(help: "One of \(names.joined(separator: ", ")).", completion: .list(names))
+    @Argument(help: "The feature flag: \(names.joined(separator: ", ")).", completion: .list(names))
     var flag: String
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -103,7 +104,8 @@ private struct SetRule: ParsableCommand {
             """)
 
     @OptionGroup var flag: NamedFlag
-    @Argument(help: "on, off, or a share of the merchants such as 25%.") var value: String
+    @Argument(help: "The value: on, off, or a share of the merchants such as 25%.") var value:
+        String
     @OptionGroup var scope: ScopeOptions
 
     func run() throws { try flag.change(.set, value: value, scope) }
@@ -111,7 +113,8 @@ private struct SetRule: ParsableCommand {
 
 private struct UnsetRule: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "unset", abstract: "Remove one rule, so that the next wider one decides.",
+        commandName: "unset",
+        abstract: "Remove one rule, so that the next more general one applies.",
         discussion: """
             EXAMPLE:
               sunny features unset deferral --region eu --dir /tmp/shop

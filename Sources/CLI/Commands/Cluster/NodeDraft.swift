@@ -9,7 +9,7 @@ import Topology
 struct DataDirectoryOption: ParsableArguments {
     @Option(
         name: .customLong("data-directory"),
-        help: "A node's data folder on its machine; a relative one counts from the node's file.")
+        help: "A node's data folder on its machine: absolute, or relative to its node.yaml.")
     var path = "data"
 }
 

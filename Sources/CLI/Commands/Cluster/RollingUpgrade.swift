@@ -28,8 +28,8 @@ struct RollingUpgrade {
     func run(_ install: String, revert command: String) throws -> String? {
         if let reason = settle() {
             throw CommandFailure(
-                .tryAgain, "the cluster is not well: \(reason)",
-                remedy: "no node was touched; sunny cluster status tells more")
+                .tryAgain, "the cluster is not healthy: \(reason)",
+                remedy: "no node was touched; sunny cluster status has the details")
         }
         output.tellProgress("watching the requests for \(limits.observe)")
         let usual = watch()
@@ -40,7 +40,7 @@ struct RollingUpgrade {
                 let harm = upgrade(member, by: install) ?? harm(in: watch(), against: usual)
                     ?? settle()
             else { continue }
-            output.tellProgress("going back: \(harm)")
+            output.tellProgress("rolling back: \(harm)")
             // An interrupted run may have got further.
             try revert(
                 (cluster.isUpgrading ? order[(place + 1)...] : []) + order[...place], by: command)
@@ -61,8 +61,8 @@ struct RollingUpgrade {
             output.tellProgress("reverting \(member.name)")
             guard let reason = restart(member, by: command) else { continue }
             throw CommandFailure(
-                .unavailable, "\(member.name) is not back: \(reason)",
-                remedy: "mend it, and go on with --abort; the version stays held")
+                .unavailable, "\(member.name) could not be rolled back: \(reason)",
+                remedy: "repair the node, and continue with --abort; the version stays held")
         }
         try node.setUpgradeHold(false)
     }

@@ -38,8 +38,8 @@ struct SignerProcess: Sendable {
             worker = try WorkerThread(name: "signatures", loop: loop)
         } catch {
             throw CommandFailure(
-                .unavailable, "the system gives no thread: \(error)",
-                remedy: "look at the limits of this process (ulimit -a)")
+                .unavailable, "a thread cannot be started: \(error)",
+                remedy: "check the limits of this process (ulimit -a)")
         }
         let folder = command.folder
         let log = SignerLog(logger, loop, metrics)
@@ -61,7 +61,7 @@ struct SignerProcess: Sendable {
                     authorities: folder + "/authority.crt"))
             throw CommandFailure(
                 .badConfiguration, what, at: folder,
-                remedy: "name the folder authority that sunny cluster init made")
+                remedy: "name the authority's folder, which sunny cluster init made")
         }
     }
 
@@ -96,7 +96,7 @@ struct SignerProcess: Sendable {
     private func fail(_ reason: String, at address: SocketAddress) -> Never {
         let failure = CommandFailure(
             .unavailable, reason, at: "\(address)",
-            remedy: "name another address, or end the process that has this one")
+            remedy: "name another address, or stop the process that uses this one")
         Console.complain("\(failure)")
         endProcess(failure.status.rawValue)
     }

@@ -47,13 +47,14 @@ struct EdgeListCommand: ParsableCommand {
 
 struct EdgeRevokeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "Cut an edge off from every member, for good.",
+        commandName: "revoke",
+        abstract: "Revoke an edge's certificates on all members, permanently.",
         discussion: """
             EXAMPLE:
               sunny edge revoke lisbon --admin 127.0.0.1:8081 --operator ~/.sunny/shop
 
-            Every certificate of this name is refused from then on, also a later one: give the \
-            next edge another name. Open connections are closed.
+            The members close the edge's connections. They reject every certificate with this \
+            name, even one that is issued later. Give the next edge another name.
             """)
 
     @Argument(help: "The name in the edge's certificate, as sunny edge list shows it.")

@@ -11,7 +11,7 @@ import Topology
 
 struct EdgeIssueCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "issue", abstract: "Make an edge's folder: its file, certificate and key.",
+        commandName: "issue", abstract: "Create an edge's configuration file, certificate and key.",
         discussion: """
             EXAMPLE:
               sunny edge issue lisbon --folder ./shop/authority --config ./shop/eu-1/node.yaml \\
@@ -20,27 +20,31 @@ struct EdgeIssueCommand: ParsableCommand {
                 --member eu-1=10.0.0.1:7400 --member eu-2=10.0.0.2:7400 --into ./lisbon
               sunny edge issue lisbon --folder ./shop/authority --into ./lisbon --renew
 
-            Run this where the cluster's authority is kept; no node has to run. Any number of \
-            edges may share the folder, and are revoked together.
+            Run this command on the machine that has the cluster's certificate authority (CA). No \
+            node has to be running. Several edges may use the same new folder. They are then \
+            revoked together.
             """)
 
     @Argument(help: "The edge's name: a-z, digits, dots, dashes, underscores.")
     var name: String
 
     @Option(
-        help: "The authority's folder, which `sunny cluster init` made.", completion: .directory)
+        help: "The certificate authority's folder, from `sunny cluster init`.",
+        completion: .directory)
     var folder: String
 
     @Option(help: "The folder to create.", completion: .directory)
     var into: String
 
-    @Option(help: "A member's file, which gives jurisdiction and members.", completion: .file())
+    @Option(
+        help: "A member's configuration file, for the jurisdiction and members.",
+        completion: .file())
     var config: String?
 
     @Option(help: "The jurisdiction whose cards the edge may take.")
     var jurisdiction: String?
 
-    @Option(help: "A member there and its peer port, as NAME=HOST:PORT. Repeat it for others.")
+    @Option(help: "A member and its peer address, as NAME=HOST:PORT. May be repeated.")
     var member: [MemberArgument] = []
 
     @Flag(help: "Replace only the certificate and the key in an existing folder.")
@@ -85,8 +89,8 @@ struct EdgeIssueCommand: ParsableCommand {
         try hardenProcess()
         guard Files.exists(folder + "/authority.key") else {
             throw CommandFailure(
-                .usage, "no authority's key is here", at: folder,
-                remedy: "name the folder authority that sunny cluster init made")
+                .usage, "this folder has no authority's key", at: folder,
+                remedy: "name the authority's folder, which sunny cluster init made")
         }
         let authority = try ClusterFiles.authority(of: "", in: folder)
         let text =
@@ -101,7 +105,7 @@ struct EdgeIssueCommand: ParsableCommand {
         try issue(for: file, by: authority)
         let next =
             renew
-            ? "SIGHUP makes a running edge take it."
+            ? "Send SIGHUP to make a running edge reload it."
             : "Set its addresses in the file, and start it:\n\n  sunny node --config \(path)"
         output.tell(
             Report(
@@ -114,7 +118,7 @@ struct EdgeIssueCommand: ParsableCommand {
     private func newText(cluster: String) throws(CommandFailure) -> String {
         guard !Files.exists(into) else {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: into,
+                .usage, "this path exists already, and nothing is overwritten", at: into,
                 remedy: "name another folder, or replace its certificate with --renew")
         }
         var place = jurisdiction ?? ""

@@ -7,7 +7,7 @@ import Topology
 /// Refuses a step towards green nodes that lack the backups, links or banks of the blue ones. The
 /// command decides, since the asked node may run an older release.
 struct GreenCheck: ParsableArguments {
-    @Option(help: "Go on although green lacks it: backups, or a link or bank. Can be repeated.")
+    @Option(help: "Continue although green lacks backups, or this link or bank. Can be repeated.")
     var without: [String] = []
 
     private enum Duty: Hashable, Comparable {
@@ -83,12 +83,12 @@ struct GreenCheck: ParsableArguments {
             guard member.duties != nil else {
                 throw CommandFailure(
                     .tryAgain, "\(member.name) does not say whether it has \(texts)",
-                    remedy: "try again, or look at its log")
+                    remedy: "try again, or check that node's log")
             }
             let options = Set(missing.map { "--without \($0.name)" }).sorted()
             throw CommandFailure(
                 .badConfiguration, "\(member.name) lacks what blue has: \(texts)",
-                remedy: "correct the green nodes' files and restart them; if that is meant, add "
+                remedy: "correct the green nodes' files and restart them; if that is intended, add "
                     + options.joined(separator: " "))
         }
     }

@@ -31,7 +31,7 @@ struct OlderRelease {
         case .canary:
             throw CommandFailure(
                 .usage, "a canary needs version \(ClusterFeature.releases.version) on all nodes",
-                remedy: "go on with sunny release switch")
+                remedy: "continue with sunny release switch")
         case .switch: try remove(.blue, for: .green)
         case .rollback: try remove(.green, for: .blue)
         case .finish:
@@ -52,7 +52,8 @@ struct OlderRelease {
         try page.refuseAskedNode(in: set)
         if let down = page.members.first(where: { $0.set == nil && $0.standing != "leaving" }) {
             throw CommandFailure(
-                .tryAgain, "\(down.name) was not heard lately, so its set is not known",
+                .tryAgain,
+                "\(down.name) does not answer, so it is unknown whether it is blue or green",
                 remedy: "start it, or remove it: sunny cluster remove \(down.name)")
         }
         let (going, staying) = (page.names(in: set), page.names(in: other))

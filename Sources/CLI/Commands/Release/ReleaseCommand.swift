@@ -6,7 +6,8 @@ import Topology
 
 struct ReleaseCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "release", abstract: "Move the cluster to a second set of nodes, and back.",
+        commandName: "release",
+        abstract: "Run a blue-green release: move the cluster to new nodes, or back.",
         discussion: """
             EXAMPLE:
               sunny release begin
@@ -14,8 +15,9 @@ struct ReleaseCommand: ParsableCommand {
               sunny release switch
               sunny release finish
 
-            Start the green nodes after begin. The cluster takes each step by itself: a command \
-            that was interrupted can be run again.
+            The existing nodes are blue, and the new nodes are green. Start the green nodes after \
+            begin. The cluster carries out each step itself, so you can repeat an interrupted \
+            command.
             """,
         subcommands: [
             Begin.self, StartCanary.self, Switch.self, Rollback.self, Finish.self, Abort.self,
@@ -24,7 +26,8 @@ struct ReleaseCommand: ParsableCommand {
 
     struct Begin: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "begin", abstract: "Name the present nodes blue, and hold the version.",
+            commandName: "begin",
+            abstract: "Mark the existing nodes as blue, and hold the cluster version.",
             discussion: """
                 EXAMPLE:
                   sunny release begin --admin 127.0.0.1:8081
@@ -49,23 +52,23 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release canary --percent 10 --observe 10min
 
-                Green leads whole shards, so the real share is printed. The cluster takes them \
-                back when they do worse than before and than the rest, also after this command has \
-                ended. Exit code 1 when that happens meanwhile, and 75 when --observe saw too few \
-                payments.
+                Green nodes lead whole shards, so the command prints the actual share. The cluster \
+                rolls the canary back if its shards do worse than before and worse than the other \
+                shards. It keeps watching after this command has ended. Exit code 1 after a \
+                rollback during the command, and 75 when --observe saw too few payments.
                 """)
 
-        @Option(help: "The share of merchants, 1 to \(ReleaseInput.percentMax).")
+        @Option(help: "The share of merchants in percent, 1 to \(ReleaseInput.percentMax).")
         var percent: Int?
-        @Option(help: "A shard, in place of a share. Can be repeated.")
+        @Option(help: "A shard's number, instead of --percent. Can be repeated.")
         var shard: [UInt32] = []
         @Option(help: "How long to wait for a verdict.")
         var observe = DurationArgument.seconds(0)
-        @Option(help: "The rise of failed requests that ends it, in percentage points.")
+        @Option(help: "The rise in failed requests that causes a rollback, in percentage points.")
         var maxErrors = CanaryLimits().errorPoints
-        @Option(help: "The rise of declined payments that ends it, in percentage points.")
+        @Option(help: "The rise in declines that causes a rollback, in percentage points.")
         var maxDeclines = CanaryLimits().declinePoints
-        @Option(help: "The factor on the usual p90 at which a payment is slow.")
+        @Option(help: "The multiple of the usual p90 latency at which a payment counts as slow.")
         var maxSlowdown = CanaryLimits().slowdown
         @OptionGroup var green: GreenCheck
         @OptionGroup var waiting: ReleaseWaiting
@@ -99,8 +102,8 @@ struct ReleaseCommand: ParsableCommand {
                 return
             }
             throw CommandFailure(
-                .tryAgain, "the canary needs \(missing) more payments to be judged",
-                remedy: "it goes on: observe it for longer, or give it a larger share")
+                .tryAgain, "the canary needs more payments to be judged: \(missing) missing",
+                remedy: "the canary continues: observe it for longer, or give it a larger share")
         }
     }
 
@@ -111,11 +114,11 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release switch --admin 127.0.0.1:8081
 
-                Refused unless green can keep every placement, and has blue's backups, links and \
-                banks. Blue stays, and passes requests on.
+                The green nodes must satisfy every placement rule, and have blue's backup \
+                destination, links and banks. The blue nodes keep running, and forward requests.
                 """)
 
-        @Flag(help: "Also when the last canary went back.")
+        @Flag(help: "Switch even if the last canary was rolled back.")
         var force = false
         @OptionGroup var green: GreenCheck
         @OptionGroup var waiting: ReleaseWaiting
@@ -137,7 +140,8 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release rollback --admin 127.0.0.1:8081
 
-                Ends a canary or a switch, with everything that was paid meanwhile. Green stays.
+                Undoes a canary or a switch. All payments made in the meantime are kept. The green \
+                nodes keep running.
                 """)
 
         @OptionGroup var waiting: ReleaseWaiting
@@ -153,13 +157,15 @@ struct ReleaseCommand: ParsableCommand {
 
     struct Finish: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "finish", abstract: "Remove blue, and let the version rise.",
+            commandName: "finish",
+            abstract: "Remove the blue nodes, and let the cluster version rise.",
             discussion: """
                 EXAMPLE:
                   sunny release finish --admin 127.0.0.1:8091
 
-                There is no way back afterwards. The blue processes end: take them out of your \
-                load balancer first, and ask a green node. Exit code 1 after an abort.
+                You cannot roll back afterwards. The blue nodes exit, so take them out of your \
+                load balancer first. Send this command to a green node. Exit code 1 after an \
+                abort.
                 """)
 
         @OptionGroup var green: GreenCheck
@@ -181,7 +187,8 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release abort --admin 127.0.0.1:8081
 
-                The green processes end, so ask a blue node. Exit code 1 after a finish.
+                The green nodes exit, so send this command to a blue node. Exit code 1 after a \
+                finish.
                 """)
 
         @OptionGroup var waiting: ReleaseWaiting
@@ -195,7 +202,8 @@ struct ReleaseCommand: ParsableCommand {
 
     struct Status: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "status", abstract: "Show the two sets, and the figures of a canary.",
+            commandName: "status",
+            abstract: "Show the blue and green nodes, and a canary's statistics.",
             discussion: """
                 EXAMPLE:
                   sunny release status --admin 127.0.0.1:8081
@@ -214,6 +222,6 @@ struct ReleaseCommand: ParsableCommand {
 struct ReleaseWaiting: ParsableArguments {
     @Flag(inversion: .prefixedNo, help: "Wait until the shards have moved.")
     var wait = true
-    @Option(help: "How long to wait. The cluster goes on afterwards.")
+    @Option(help: "How long to wait. The release continues after the timeout.")
     var timeout = DurationArgument.hours(1)
 }

@@ -45,7 +45,7 @@ struct ReleaseDriver {
             throw CommandFailure(
                 .tryAgain,
                 "not done after \(waiting.timeout.seconds) seconds: \(ReleaseText.progress(page))",
-                remedy: "the cluster goes on; \(Self.remedy)")
+                remedy: "the release continues; \(Self.remedy)")
         }
         return page
     }
@@ -79,7 +79,7 @@ struct ReleaseDriver {
                 set == .green
                     ? "no release is under way: the last one was finished, and blue is gone"
                     : "no release is under way: the last one was aborted, and green is gone",
-                remedy: "other nodes take over by a new release: sunny release begin")
+                remedy: "to move to other nodes, begin a new release: sunny release begin")
         }
         if before.stage != .idle {
             try before.refuseAskedNode(in: set)

@@ -14,7 +14,7 @@ enum ReleaseText {
         }
         let version = page.stage == .idle ? "works in" : "is held at"
         let lines: [String?] = [
-            page.verdict.map { "the canary went back: \($0.text)" }, progress(page),
+            page.verdict.map { "the canary was rolled back: \($0.text)" }, progress(page),
             "the cluster \(version) version \(page.version)", next(page),
         ]
         let parts: [String?] = [
@@ -45,7 +45,7 @@ enum ReleaseText {
         case .blue where page.names(in: .green).isEmpty:
             return "next: start the green nodes (sunny cluster join), or sunny release abort"
         case .blue where page.verdict != nil:
-            return "next: mend green and run another canary, or sunny release abort"
+            return "next: repair green and run another canary, or sunny release abort"
         case .blue, .canary:
             return page.obstacle.map { "before a switch: \($0)" }
                 ?? "next: sunny release canary, switch or abort"

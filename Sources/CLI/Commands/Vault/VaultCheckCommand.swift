@@ -8,17 +8,19 @@ import Vault
 
 struct VaultCheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Try whether an HSM can hold the vault.",
+        commandName: "check",
+        abstract: "Check whether a hardware security module (HSM) can hold the vault.",
         discussion: """
             EXAMPLE:
               sunny vault check --config node.yaml
               sunny vault check --module /opt/hsm/libpkcs11.so --token shop --pin-file pin
 
-            Logs in once, and tries each mechanism with keys that it makes and destroys, or with \
-            the operator's key. It changes none of a node's keys. Exit code 1 if no mechanism works.
+            Logs in to the HSM once, and tests each PKCS#11 mechanism with temporary keys, or with \
+            the key that you name. The command changes none of a node's keys. Exit code 1 if no \
+            mechanism works.
             """)
 
-    @Option(help: "A node's configuration file, in place of the others.", completion: .file())
+    @Option(help: "A node's configuration file, instead of the HSM options.", completion: .file())
     var config: String?
 
     @Option(help: "The PKCS#11 library.", completion: .file())
@@ -30,7 +32,7 @@ struct VaultCheckCommand: ParsableCommand {
     @Option(help: "The file of the user's PIN, with mode 0600.", completion: .file())
     var pinFile: String?
 
-    @Option(help: "The label of a key that you made with the maker's tool.")
+    @Option(help: "The label of a key that you made with the HSM vendor's tool.")
     var key: String?
 
     @OptionGroup var output: OutputOption
@@ -117,7 +119,7 @@ struct VaultCheckCommand: ParsableCommand {
                 "The token can hold the vault, with \(mechanism)."
             } else if report.key == nil {
                 "The token cannot hold the vault with keys that Sunny makes. If it only refuses to "
-                    + "make them, use the maker's tool, and name the key by vault.pkcs11.key or "
+                    + "make them, use the vendor's tool, and name the key by vault.pkcs11.key or "
                     + "--key (docs/reference/cluster/hsm.md)."
             } else {
                 "The token cannot hold the vault with this key; "

@@ -8,7 +8,7 @@ import Vault
 
 struct VaultCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "vault", abstract: "Manage the keys of cards and data.",
+        commandName: "vault", abstract: "Manage the keys that encrypt cards and data.",
         discussion: """
             EXAMPLE:
               sunny vault init --config node.yaml
@@ -87,8 +87,8 @@ struct VaultUnlockCommand: ParsableCommand {
             EXAMPLE:
               sunny vault unlock --config node.yaml
 
-            After \(PINGuard.tryCountMax) wrong PINs in a row a node tries no more. Correct the \
-            PIN first: the HSM may count too.
+            After \(PINGuard.tryCountMax) wrong PINs in a row, a node stops logging in to its HSM. \
+            Correct the PIN first, because the HSM may also count wrong PINs.
             """)
 
     @OptionGroup var hsm: HSMOption

@@ -12,16 +12,18 @@ import Vault
 
 struct VaultCustodiansCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "custodians", abstract: "Write five shares, of which three recover the key.",
+        commandName: "custodians",
+        abstract: "Write five key shares for custodians. Any three recover the key.",
         discussion: """
             EXAMPLE:
               sunny vault custodians /media/ceremony --config node.yaml
 
-            Wraps the key-encryption key under a new recovery key, and splits that. Give each file \
-            to another person, and keep none here. `sunny vault enroll --share` takes three. \
-            Earlier sets stay valid until the key is rotated.
+            Wraps the key-encryption key under a new recovery key, and splits the recovery key \
+            into shares. Give each file to a different person, and keep none on this machine. \
+            `sunny vault enroll --share` needs three of them. Earlier sets stay valid until the \
+            key is rotated.
 
-            With --next the shares are of a new key, which waits at this node for \
+            With --next, the shares belong to a new key. This node keeps that key until you run \
             `sunny vault rotate --key key-encryption`.
             """)
 
@@ -39,7 +41,7 @@ struct VaultCustodiansCommand: ParsableCommand {
         let paths = (1...CustodianShare.count).map { "\(folder)/share-\($0).txt" }
         if let path = paths.first(where: Files.exists) {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: path,
+                .usage, "this path exists already, and nothing is overwritten", at: path,
                 remedy: "name another folder")
         }
         let keyring = try VaultFiles.storedKeyring(in: options.folder)
@@ -72,7 +74,7 @@ struct VaultCustodiansCommand: ParsableCommand {
         output.tell(
             Report(shares: paths, key: name),
             paths.joined(separator: "\n") + "\nThese are of key \(version) (\(name.id)). "
-                + "Give each to another custodian, and keep none here." + (next ? last : ""))
+                + "Give each to a different custodian, and keep none here." + (next ? last : ""))
     }
 
     private struct Report: Encodable {
@@ -148,7 +150,7 @@ enum ShareFile {
         guard let key = try? ClearKey(taking: &recovery).unwrapKey(shares[0].wrappedKey) else {
             throw CommandFailure(
                 .badConfiguration, "the shares give no key: one of them was changed",
-                remedy: "take another custodian's in turn")
+                remedy: "replace one share at a time with another custodian's")
         }
         return key
     }
@@ -168,14 +170,14 @@ enum ShareFile {
             let share = try? CustodianShare(encoded: encoded)
         else {
             throw CommandFailure(
-                .badConfiguration, "this is no share, or a digit is wrong", at: path,
-                remedy: "compare it with the original, or take another custodian's")
+                .badConfiguration, "this is no share of a key, or a digit is wrong", at: path,
+                remedy: "compare it with the original, or use another custodian's share")
         }
         guard share.owner == owner else {
             throw CommandFailure(
                 .badConfiguration,
                 "the share is of \(share.owner.debugDescription), not of \(owner)",
-                at: path, remedy: "take the shares of this cluster and jurisdiction")
+                at: path, remedy: "use the shares of this cluster and jurisdiction")
         }
         return share
     }

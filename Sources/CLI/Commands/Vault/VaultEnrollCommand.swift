@@ -15,21 +15,24 @@ import Vault
 
 struct VaultEnrollCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "enroll", abstract: "Protect the jurisdiction's key by this node's HSM.",
+        commandName: "enroll",
+        abstract: "Install the jurisdiction's key, protected by this node's HSM.",
         discussion: """
             EXAMPLE:
               sunny vault enroll --config node.yaml
               sunny vault enroll --config node.yaml --share a.txt --share b.txt --share c.txt
 
-            Asks the running nodes of the jurisdiction, with this node's certificate. The key \
-            travels under a key that the two nodes agree on. Where no HSM is left, three \
-            custodians' shares and the keyring in the vault's folder do instead.
+            Requests the key-encryption key from the jurisdiction's running nodes, with this \
+            node's certificate. The two nodes agree on a key that encrypts it in transit. If no \
+            HSM has the key any more, put the keyring in the vault's folder, and give three \
+            custodians' shares.
             """)
 
     @OptionGroup var hsm: HSMOption
 
     @Option(
-        name: .customLong("share"), help: "A custodian's share; three times.", completion: .file())
+        name: .customLong("share"), help: "The file of a custodian's key share. Give three.",
+        completion: .file())
     var shares: [String] = []
 
     @OptionGroup var output: OutputOption
@@ -50,7 +53,7 @@ struct VaultEnrollCommand: ParsableCommand {
                 "the shares are of the key \(VaultPage.id(of: check)), and the keyring needs key "
                     + "\(keyring.wrappingVersion) (\(VaultPage.id(of: keyring.check)))",
                 at: VaultFiles.keyring(in: options.folder).path,
-                remedy: "take the shares with that id in their first line, or their keyring")
+                remedy: "use the shares with that id in their first line, or their keyring")
         }
         let vault = try VaultFiles.prepareToken(options)
         try VaultFiles.explained { () throws(VaultError) in

@@ -9,18 +9,20 @@ import Primitives
 
 struct VaultEraseCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "erase", abstract: "Destroy a customer's cards and personal data.",
+        commandName: "erase",
+        abstract: "Erase a customer's cards and personal data (GDPR erasure).",
         discussion: """
             EXAMPLE:
               sunny vault erase cus_1dXo3Zq8kLm2Pa7Rt --admin 127.0.0.1:8081 --operator ./alice
 
             Cannot be undone. Destroys the keys of the customer's cards, and removes names, \
             addresses, descriptions and metadata from the customer, its payments and their events, \
-            and the evidence of its disputes. Amounts stay. It waits for open holds, captures, \
-            refunds, reversals and disputes: exit code 75 at the timeout. It may be repeated.
+            and the evidence of its disputes. Amounts are kept. The command waits for open holds, \
+            captures, refunds, reversals and disputes. Exit code 75 at the timeout. You can safely \
+            repeat it.
             """)
 
-    @Argument(help: "A customer, cus_…, or a payment method or checkout session without one.")
+    @Argument(help: "The id of a customer, or of a payment method or Checkout session without one.")
     var id: String
 
     @Option(help: "How long to wait for open payments.")
@@ -63,7 +65,7 @@ struct VaultEraseCommand: ParsableCommand {
             answer.backupsUnreadableFrom.map { "backups become unreadable on \($0)" }
             ?? "backups stay readable: the software vault keeps its keys beside the data"
         let links = answer.linksWithoutRefunds.map {
-            "the link \($0) needs the card's number, and can refund these payments no more"
+            "the link \($0) needs the card's number, and can no longer refund these payments"
         }
         let files = (answer.sharedFiles ?? []).map {
             "\($0) stays until a day after the other disputes with it have closed"

@@ -32,13 +32,14 @@ struct VaultInitCommand: ParsableCommand {
               sunny vault init --config node.yaml
               sunny vault init --config node.yaml --key-file vault.key
 
-            Once for a jurisdiction; its other nodes use `sunny vault enroll`. With SoftHSM2 it \
-            also makes the token and a PIN. Overwrites nothing.
+            Run this command once for each jurisdiction. On its other nodes, run `sunny vault \
+            enroll`. With SoftHSM2, the command also creates the token and a PIN. It overwrites \
+            nothing.
             """)
 
     @OptionGroup var hsm: HSMOption
 
-    @Option(help: "Take over the keys of this software vault.", completion: .file())
+    @Option(help: "The key file of a software vault whose keys are imported.", completion: .file())
     var keyFile: String?
 
     @OptionGroup var output: OutputOption
@@ -54,7 +55,7 @@ struct VaultInitCommand: ParsableCommand {
         }
         guard keyFile != nil || !Files.exists(data + "/state.sqlite") else {
             throw CommandFailure(
-                .usage, "this node has data, which new keys would not open", at: data,
+                .usage, "this node has data, which new keys could not decrypt", at: data,
                 remedy: "name its software vault by --key-file, or run sunny vault enroll")
         }
         let earlier = try keyFile.map { try softwareVault($0, data) }

@@ -7,15 +7,16 @@ import Primitives
 
 struct VaultMigrateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "migrate", abstract: "Bring an older vault under keys that stay in the HSMs.",
+        commandName: "migrate", abstract: "Migrate an older vault to unextractable HSM keys.",
         discussion: """
             EXAMPLE:
               sunny vault migrate --admin 127.0.0.1:8081 --operator ./alice
 
-            Each node of the asked node's jurisdiction makes an unextractable key in its HSM, and \
-            protects the key-encryption key with it. Then the extractable one is destroyed. \
-            Payments go on, and shares and backups stay valid. It needs cluster version 11, waits \
-            for nodes that are down, and goes on without this command. Exit code 75 at the timeout.
+            The command applies to the jurisdiction of the node that receives it. Each node there \
+            makes an unextractable key in its HSM, and protects the key-encryption key with it. It \
+            then destroys the extractable key. Payments continue, and shares and backups stay \
+            valid. The migration needs cluster version 11, and waits for nodes that are down. It \
+            continues if you interrupt the command. Exit code 75 at the timeout.
             """)
 
     @Option(help: "How long to wait.")
@@ -65,7 +66,7 @@ struct KeyReplacement {
         } while CivilClock.now < end
         throw CommandFailure(
             .tryAgain, "the keys are not replaced on all nodes after \(timeout.seconds) seconds",
-            remedy: "it goes on; sunny vault status shows the nodes that it waits for")
+            remedy: "the cluster continues; sunny vault status shows the nodes that it waits for")
     }
 
     private func finish(_ page: VaultPage, _ order: KeyOrder) throws {
@@ -123,7 +124,7 @@ extension VaultPage {
         for node in nodes {
             guard let custody = node.custody else {
                 let state =
-                    node.version == nil ? "does not answer" : "tells from cluster version 11"
+                    node.version == nil ? "does not answer" : "unknown before cluster version 11"
                 table.add(node.name, "-", "-", "-", "-", state)
                 continue
             }

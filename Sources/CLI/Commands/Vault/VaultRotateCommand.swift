@@ -8,18 +8,19 @@ import Primitives
 struct VaultRotateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rotate",
-        abstract: "Replace the data key and reseal everything, or another key.",
+        abstract: "Rotate the data key and re-encrypt all data, or rotate another key.",
         discussion: """
             EXAMPLE:
               sunny vault rotate --admin 127.0.0.1:8081 --operator ./alice
 
-            Rotates the key of the asked node's jurisdiction, or follows the rotation that runs. \
-            It ends when no node has cards, rows or log entries under the old key, so it waits \
-            for nodes that are down. It goes on without this command. Exit code 75 at the timeout.
+            Rotates the key in the jurisdiction of the node that receives the command, or follows \
+            a rotation in progress. The rotation ends when no node has cards, rows or log entries \
+            under the old key, so it waits for nodes that are down. It continues if you interrupt \
+            the command. Exit code 75 at the timeout.
 
             With --key hsm, each node makes a new HSM key and destroys the old one. With --key \
             key-encryption, all nodes change to the key that `sunny vault custodians --next` made \
-            at the asked node. Neither reseals data.
+            at the receiving node. Neither option re-encrypts data.
             """)
 
     enum Key: String, CaseIterable, ExpressibleByArgument {
@@ -69,7 +70,7 @@ struct VaultRotateCommand: ParsableCommand {
         } while CivilClock.now < end
         throw CommandFailure(
             .tryAgain, "the rotation has not ended after \(timeout.seconds) seconds",
-            remedy: "it goes on; sunny vault status shows the nodes that it waits for")
+            remedy: "the cluster continues; sunny vault status shows the nodes that it waits for")
     }
 
     private func summary(_ page: VaultPage) -> String {
@@ -108,7 +109,7 @@ extension AdminOption {
     func askVault<Input: AdminInput, Answer: Decodable>(_ action: Input.Action, _ input: Input)
         throws(CommandFailure) -> Answer
     {
-        let answer = try change(action, input, remedy: "sunny vault status tells more")
+        let answer = try change(action, input, remedy: "sunny vault status has the details")
         guard let decoded = JSON.decode(Answer.self, Array(answer.line.utf8)) else {
             throw noAnswer(try address())
         }
