@@ -143,7 +143,7 @@ def test_a_change_without_a_certificate_is_refused(cluster: Demo, tmp_path: Path
     assert made.returncode == 0, made.stderr
     foreign = run(*create, "--operator", folder)
     assert foreign.returncode == 78
-    assert "not of this cluster's authority" in foreign.stderr
+    assert "not issued by this cluster's authority" in foreign.stderr
     # The key of one, and the certificate of another.
     shutil.copy(cluster.folder / "operator" / "operator.crt", folder / "operator.crt")
     mixed = run(*create, "--operator", folder)

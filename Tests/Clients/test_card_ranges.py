@@ -161,7 +161,9 @@ def test_a_bad_pack_is_refused(shop: tuple[SiteCluster, str], tmp_path: Path) ->
     assert "damaged" in refusal(78, short[:-1] + b"!")
     assert "not a pack" in refusal(78, TABLE.encode())
     # Another day, under the same signature.
-    assert "not that of this file" in refusal(64, short[:11] + bytes([short[11] ^ 2]) + short[12:])
+    assert "does not match the file" in refusal(
+        64, short[:11] + bytes([short[11] ^ 2]) + short[12:]
+    )
     late = make_pack(cluster, "late", TABLE, "--date", "2999-01-01")[0]
     assert "in the future" in refusal(64, late.read_bytes())
     must("ranges", "pack", cluster.folder / "short.csv", "--to", tmp_path / "unsigned.pack")

@@ -124,7 +124,7 @@ def test_the_setting_is_read_as_typed_shown_and_audited(demo: Demo) -> None:
     shop.pay(1000)
     earlier = shop.pay(60_000, currency="brl")
     update = ["merchants", "update", shop.id, "--dir", demo.folder]
-    assert "euro is no current" in refused(64, *update, "--settlement-currencies", "euro")
+    assert "euro is not a current" in refused(64, *update, "--settlement-currencies", "euro")
     assert must(*update, "--name", "Other")["conversion_basis_points"] == 250
     assert "settlement_currencies" not in must(*update, "--settlement-currencies", "none")
     assert "needs settlement" in refused(64, *update, "--conversion-basis-points", 1)

@@ -218,7 +218,7 @@ def test_bad_input_is_refused_with_its_reason(provider: Provider, tmp_path: Path
     for code, reason, *arguments in [
         (75, "is not over", "2999-Q1"),
         (64, "from 2024 on", "2023-Q4"),
-        (64, "the folder is of 2025-Q1", "2025-Q2"),
+        (64, "the folder holds the report of 2025-Q1", "2025-Q2"),
         (64, "live mode", "2025-Q1", "--test"),
         (64, "member state", "2025-Q1", "--country", "NO"),
         (64, "8 or 11", "2025-Q1", "--bic", "../x"),

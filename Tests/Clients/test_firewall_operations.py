@@ -76,8 +76,8 @@ def test_limits_are_set_and_unset(cluster: SiteCluster) -> None:
 def test_mistakes_are_named_and_no_secret_is_logged(cluster: SiteCluster) -> None:
     for words, error in [
         (["mode", "on"], "off, report and block"),
-        (["lift", "1.2.3"], "no address"),
-        (["addresses", "a&refusal=b"], "no address"),
+        (["lift", "1.2.3"], "not an IPv4 or IPv6 address"),
+        (["addresses", "a&refusal=b"], "not an IPv4 or IPv6 address"),
         (["explain", "fw_"], "not the id of a refusal"),
         (["rules", "enforce", "fwr_99"], "no such rule"),
         (["rules", "add", f"Block if :path: includes '{CARD}'"], "card number"),

@@ -240,7 +240,7 @@ def test_a_wrong_credential_is_refused_without_being_repeated(shop: ProcessorDem
         ("notice_secret=whsec_Canary", [STRIPE], 64, "has no api_key"),
         ("api_key=sk_test_Canary", ["other"], 64, f"these do: {STRIPE}, {ADYEN}"),
         ("api_key=sk_test_Canary", [STRIPE, "--merchant", unknown], 64, "no such merchant"),
-        ("\nsk_test_Canary", [STRIPE], 78, "input:2: this is no field"),
+        ("\nsk_test_Canary", [STRIPE], 78, "input:2: this is not a field"),
         ("api_key=sk_test_Canary b", [STRIPE], 78, "has a blank"),
         ("api_key=sk_test_Canary\napi_key=b", [STRIPE], 78, "given twice"),
         ('api_key=Canary\naccount=a"b', [ADYEN], 78, "account may only have"),

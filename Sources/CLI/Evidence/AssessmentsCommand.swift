@@ -19,7 +19,7 @@ package struct AssessmentsCommand: ParsableCommand {
 
 private struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the latest of each kind and region.",
+        commandName: "list", abstract: "List the latest assessment of each kind and region.",
         discussion: """
             EXAMPLE:
               sunny compliance assessments list --dir /tmp/shop
@@ -44,9 +44,10 @@ private struct List: ParsableCommand {
 private struct Subject: ParsableArguments {
     private static let kinds = AssessmentKind.allCases.map(\.rawValue)
 
-    @Argument(help: "One of \(kinds.joined(separator: ", ")).", completion: .list(kinds))
+    @Argument(
+        help: "The kind of assessment: \(kinds.joined(separator: ", ")).", completion: .list(kinds))
     var kind: String
-    @Option(help: "The region that it covers.") var region = AssessmentsPage.everyRegion
+    @Option(help: "The assessed region.") var region = AssessmentsPage.everyRegion
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
@@ -59,7 +60,8 @@ private struct Subject: ParsableArguments {
 
 private struct Record: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "record", abstract: "Enter one that was passed, in place of the last one.",
+        commandName: "record",
+        abstract: "Record a passed assessment. It replaces the previous one.",
         discussion: """
             EXAMPLE:
               sunny compliance assessments record external-pentest --region eu \\
@@ -67,11 +69,11 @@ private struct Record: ParsableCommand {
             """)
 
     @OptionGroup var subject: Subject
-    @Option(help: "Its day, such as 2026-03-01.") var done: String
-    @Option(help: "The last day for the next one. [default: the latest that its kind allows]")
+    @Option(help: "The assessment's date, such as 2026-03-01.") var done: String
+    @Option(help: "The due date of the next one. [default: the latest that its kind allows]")
     var due: String?
     @Option(help: "The assessor.") var by: String
-    @Option(help: "Where its report is.") var reference: String?
+    @Option(help: "The report's id or location.") var reference: String?
 
     func run() throws {
         try subject.change(
@@ -84,7 +86,7 @@ private struct Record: ParsableCommand {
 
 private struct Remove: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Stop tracking one.",
+        commandName: "remove", abstract: "Stop tracking an assessment.",
         discussion: """
             EXAMPLE:
               sunny compliance assessments remove external-pentest --region eu --dir /tmp/shop

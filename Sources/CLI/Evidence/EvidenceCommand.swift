@@ -12,8 +12,8 @@ package struct EvidenceCommand: ParsableCommand {
               sunny compliance evidence --into ./evidence --dir /tmp/shop
               sunny compliance evidence --into ./evidence --config /etc/sunny/node.yaml
 
-            It changes nothing in the cluster, and is no certification. Exit code 1 when a check \
-            fails, and otherwise 75 when one could not be made.
+            The command changes nothing in the cluster. Its report is not a certification. Exit \
+            code 1 when a check fails, and otherwise 75 when a check could not run.
             """)
 
     @Option(
@@ -25,7 +25,11 @@ package struct EvidenceCommand: ParsableCommand {
     var jurisdiction: String?
 
     @Option(
-        help: "A node's file, whose keys open its backups; may be repeated. [default: --config]",
+        help:
+            """
+            A node's configuration file, for decrypting its backups; may be repeated. [default: \
+            --config]
+            """,
         completion: .file())
     var backupsOf: [String] = []
 
@@ -65,7 +69,8 @@ package struct EvidenceCommand: ParsableCommand {
 
 package struct ControlsCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(
-        commandName: "controls", abstract: "List the controls of the evidence; needs no cluster.",
+        commandName: "controls",
+        abstract: "List the security controls (PCI DSS and others). Needs no cluster.",
         discussion: """
             EXAMPLE:
               sunny compliance controls --output json

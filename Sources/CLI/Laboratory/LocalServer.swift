@@ -29,7 +29,7 @@ final class LocalServer: Sendable {
         if let port = LocalSocket.freePorts(1)?.first { return port }
         throw CommandFailure(
             .unavailable, "there are no free ports", at: "127.0.0.1",
-            remedy: "end some of what listens on this machine")
+            remedy: "stop some of the servers on this machine")
     }
 
     /// - Parameter serve: gets a connection, which is closed after it, and its caller's host.

@@ -64,7 +64,9 @@ package struct BackupInput: AdminInput {
     package func perform(_ action: Action, _ call: AdminCall) async throws(AdminError)
         -> ChangeAnswer
     {
-        guard keep ?? 1 > 0 else { throw .invalid("keep is a number of milliseconds") }
+        guard keep ?? 1 > 0 else {
+            throw .invalid("keep must be a positive number of milliseconds")
+        }
         guard let id = await call.node.backups.beginBackup(keep: keep, isFull: full) else {
             throw AdminError(409, "another backup is being made")
         }

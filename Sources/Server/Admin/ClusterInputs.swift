@@ -34,19 +34,22 @@ package struct TransferInput: AdminInput {
     func refusal(after outcome: TransferOutcome) -> AdminError? {
         switch outcome {
         case .done: nil
-        case .open: AdminError(202, "\(to) was asked to lead shard \(shard), and does not so far")
+        case .open:
+            AdminError(202, "\(to) was asked to lead shard \(shard), and does not lead it yet")
         case .noSuchShard: AdminError(404, "there is no shard \(shard)")
         case .noSuchNode: AdminError(404, "there is no node \(to)")
         case .refused(.notLeading):
             AdminError(409, "the leader of shard \(shard) was not found, or runs an older release")
         case .refused(.underWay): AdminError(409, "shard \(shard) is being handed over already")
-        case .refused(.noVoter): AdminError(409, "\(to) leads it, or has no vote in it")
+        case .refused(.noVoter): AdminError(409, "\(to) already leads it, or has no vote in it")
         case .refused(.unreachable): AdminError(409, "nothing was heard from \(to) lately")
         case .refused(.unfit(.clockIsOff)):
-            AdminError(409, "the clock of \(to) differs from that of the other nodes: set it first")
+            AdminError(
+                409,
+                "the clock of \(to) differs from that of the other nodes: correct the clock first")
         case .refused(.unfit(.wasCutOff)):
             AdminError(409, "\(to) was cut off from its peers a moment ago: retry in half a minute")
-        case .refused(.unfit(.stopping)): AdminError(409, "\(to) is ending")
+        case .refused(.unfit(.stopping)): AdminError(409, "\(to) is shutting down")
         case .refused(.unfit(.diskIsFull)): AdminError(409, "the disk of \(to) is full")
         case .refused(.unfit(.vaultIsUnavailable)):
             AdminError(409, "the vault of \(to) is unavailable")
@@ -177,7 +180,7 @@ extension TopologyCommand {
 
 extension AdminError {
     static let silentTopology = Self(
-        503, "no leader of the cluster's topology answered in time: ask again")
+        503, "no leader of the cluster's topology answered in time: try again")
 
     init(_ refusal: TopologyRefusal) {
         let (what, remedy) = TopologyText.explain(refusal)

@@ -52,7 +52,7 @@ package struct DoubtEntry: Codable, Sendable {
             case .books:
                 "its list, or a report whose captures have passed the opening, "
                     + "at the latest that of \(last.lastDay)"
-            case .silent: "an operator's word, as it has no folder for files"
+            case .silent: "an operator's confirmation, as it has no folder for files"
             }
         awaits = last.isOpen ? records + (obstacle.map { " (\($0))" } ?? "") : nil
     }

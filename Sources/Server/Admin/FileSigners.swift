@@ -37,7 +37,7 @@ struct FileSigners: Sendable {
         } catch {
             let reason =
                 error == .wrongSignature
-                ? "it is not that of this file" : OperatorGate.explain(error)
+                ? "it does not match the file" : OperatorGate.explain(error)
             throw .invalid("\(file)'s signature is refused: \(reason)")
         }
     }

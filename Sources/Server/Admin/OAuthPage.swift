@@ -97,7 +97,7 @@ package struct OAuthInput: AdminInput {
             let merchant = try await OAuthPage.merchant(merchant, call.node)
             // The audit log shows the change to the named merchant.
             guard action == .disconnect || id.owner.merchant == merchant else {
-                throw .invalid("the client is not that of this merchant")
+                throw .invalid("the client does not belong to this merchant")
             }
             let changed: OAuthClient
             switch action {

@@ -114,7 +114,9 @@ package final class OperatorGate: Sendable {
         guard let authorities, let trusted = try? CredentialFiles.authorities(in: authorities)
         else {
             throw AdminError(
-                401, "this node knows no authority of operators: operators.authorities")
+                401,
+                "this node trusts no certificate authority for operators: set operators.authorities"
+            )
         }
         let text = OperatorProof.text(
             cluster: cluster, node: node, at: proof.at, nonce: proof.nonce, target: request.target,
@@ -148,11 +150,11 @@ package final class OperatorGate: Sendable {
     package static func explain(_ refusal: OperatorRefusal) -> String {
         switch refusal {
         case .unreadableCertificate: "the operator's certificate cannot be read"
-        case .noOperator: "the certificate is not that of an operator of this cluster"
-        case .outsideValidity: "the operator's certificate has expired, or begins later"
+        case .noOperator: "the certificate does not belong to an operator of this cluster"
+        case .outsideValidity: "the operator's certificate has expired, or is not valid yet"
         case .untrusted(let reason):
-            "the operator's certificate is not of this cluster's authority: \(reason)"
-        case .wrongSignature: "the signature is not that of this request"
+            "the operator's certificate was not issued by this cluster's authority: \(reason)"
+        case .wrongSignature: "the signature does not match this request"
         }
     }
 }

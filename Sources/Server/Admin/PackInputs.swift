@@ -63,7 +63,10 @@ package struct PackInput: AdminInput {
         }
         let pack = ShelvedPack(head, id: id, signer: signer, at: now)
         _ = try await PackStore(node).packShelf(kind, after: .stage(pack))
-        let facts = "of \(head.date) with \(head.entryCount) entries, signed by \(signer)"
+        let facts =
+            "of \(head.date) with "
+            + "\(head.entryCount) \(head.entryCount == 1 ? "entry" : "entries"), "
+            + "signed by \(signer)"
         return ChangeAnswer("\(kind.name) pack \(id) \(facts), staged")
     }
 }
@@ -110,7 +113,7 @@ extension AdminError {
             case .refused(let reason): .invalid(reason)
             case .tooOld(let name): .tooOld(name)
             case .unavailable: Self(503, "the shard that stores packs does not answer now")
-            case .doubted(let doubt): .invalid("\(doubt); --force installs it all the same")
+            case .doubted(let doubt): .invalid("\(doubt); --force installs it anyway")
             case .notStaged: Self(409, "this is not the staged pack, nor a piece of it")
             case .unsound(.missing(let piece)): Self(409, "no node has piece \(piece)")
             case .unsound(.refused(let refusal)): .invalid("\(refusal)")

@@ -89,7 +89,7 @@ package struct PayoutPlanInput: AdminInput {
         let owner = MerchantMode(merchant: merchant, isLive: mode == "live")
         let schedule = schedule.flatMap { PayoutPlan.Schedule(rawValue: $0) }
         guard schedule != nil || self.schedule == nil else {
-            throw .invalid("a schedule is manual, daily, weekly or monthly")
+            throw .invalid("the schedule must be manual, daily, weekly or monthly")
         }
         let currency = currency.flatMap { Currency(code: $0) }
         guard currency != nil || self.currency == nil else {
@@ -98,14 +98,15 @@ package struct PayoutPlanInput: AdminInput {
         let (number, holder) = (account?.filter { !$0.isWhitespace }.uppercased(), holder ?? "")
         if let number {
             guard BankAccount.isNumber(number) else {
-                throw .invalid("an account is an IBAN with right check digits, or ROUTING/ACCOUNT")
+                throw .invalid(
+                    "the account must be an IBAN with valid check digits, or ROUTING/ACCOUNT")
             }
             // A spreadsheet would take another beginning for a formula.
             guard holder.isShortLine, holder.utf8.count <= 280,
                 holder.first.map({ $0.isLetter || $0.isNumber }) == true
             else {
                 throw .invalid(
-                    "a holder's name is one short line that begins with a letter or digit")
+                    "the holder's name must be one short line that begins with a letter or digit")
             }
             for source in MoneyOperations(call.node).sources where source.isLive == owner.isLive {
                 if let refusal = source.refusal(ofHolder: holder) { throw .invalid(refusal) }

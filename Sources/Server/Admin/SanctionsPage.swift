@@ -106,7 +106,7 @@ package struct HitInput: AdminInput {
         -> ChangeAnswer
     {
         guard note.contains(where: { !$0.isWhitespace }), note.isShortLine else {
-            throw .invalid("a note is one line of up to 100 characters")
+            throw .invalid("a note must be one line of up to 100 characters")
         }
         let unknown = AdminError(404, "there is no such hit, such as acct_…:1")
         let parts = hit.split(separator: ":")

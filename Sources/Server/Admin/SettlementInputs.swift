@@ -20,7 +20,7 @@ package struct ClockInput: AdminInput {
         -> ChangeAnswer
     {
         guard (0...ClearingFolder.clockLeadMax).contains(lead) else {
-            throw .invalid("the test clock is at most ten years ahead")
+            throw .invalid("the test clock can be at most ten years ahead")
         }
         try await call.money { money throws(MoneyObstacle) in
             try await money.setTestClock(lead: lead)
@@ -86,7 +86,7 @@ package struct BreakInput: AdminInput {
 
     private func checkNote() throws(AdminError) {
         guard !note.isEmpty, note.isShortLine else {
-            throw .invalid("a note is one line of up to 100 characters")
+            throw .invalid("a note must be one line of up to 100 characters")
         }
     }
 
@@ -147,7 +147,7 @@ package struct BreakInput: AdminInput {
                     + resolution + outlook
             }
         }
-        throw AdminError(404, "there is no such break; that of a file ends once it is read")
+        throw AdminError(404, "there is no such break; a file's break ends once the file is read")
     }
 
     private func correct(_ call: AdminCall) async throws(AdminError) -> String {
@@ -192,10 +192,10 @@ package struct BreakInput: AdminInput {
             switch resending {
             case .ordered: return "the order of \(id) is sent"
             case .repeated: return "the order of \(id) was released before; nothing is changed"
-            case .knownToBank, .failed: throw AdminError(409, "it does not wait any more")
+            case .knownToBank, .failed: throw AdminError(409, "the order is no longer held")
             case .mayBeCharged:
                 let remedy = "wait for the host's file, and adopt the lines of its amount"
-                throw AdminError(409, "the original may have charged it: \(remedy)")
+                throw AdminError(409, "the original cluster may have charged it: \(remedy)")
             case .lineHasEnded:
                 let remedy = "fail the payment if so, or else resend it once more"
                 throw AdminError(409, "the line that its break names may be its charge: \(remedy)")

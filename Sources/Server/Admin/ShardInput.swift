@@ -93,7 +93,7 @@ package struct ShardInput: AdminInput {
         if new.jurisdiction != old?.jurisdiction {
             // The parent checks this too, but a split that it cancels has used up a number.
             guard let accounts = await MerchantAccounts(node).accounts() else {
-                throw AdminError(503, "a shard does not list its merchants now: ask again")
+                throw AdminError(503, "a shard does not list its merchants now: try again")
             }
             let inRange = accounts.map(\.id).filter { range.contains($0.stem.slot) }
             if let last = inRange.max(by: { $0.stem.slot < $1.stem.slot }), last.stem.slot >= slot {

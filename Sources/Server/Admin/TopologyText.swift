@@ -46,10 +46,10 @@ package enum TopologyText {
         case .busy:
             (
                 "the shard is splitting already, or \(Topology.splitCountMax) others are",
-                "wait for that"
+                "wait until a split ends"
             )
         case .tooManyShards:
-            ("it has \(Topology.shardCountMax) shards, and can have no more", "add nodes instead")
+            ("it has \(Topology.shardCountMax) shards, which is the limit", "add nodes instead")
         case .tooFewNodes:
             ("too few nodes are up, with room for a new shard", "start or add nodes")
         case .endedOtherwise: ("the split has ended", "sunny cluster shards shows how")
@@ -78,19 +78,19 @@ package enum TopologyText {
             )
         case .tooManyRegions:
             (
-                "it has had \(LinkShard.countMax) regions, and can have no more",
-                "put the node into a region that there is"
+                "it has had \(LinkShard.countMax) regions, which is the limit",
+                "put the node into an existing region"
             )
         case .tooManyRevoked:
             (
-                "it has revoked \(Revocations.countMax) such names, and can remember no more",
+                "it has revoked \(Revocations.countMax) such names, which is the limit",
                 "give the operators a new authority: operators.authorities"
             )
         case .nameIsInUse(let address):
             (
                 "a node of this name runs at \(address)",
                 "stop that one, or wait until it is down; if this is that node, started a second "
-                    + "time, look whether its data folder is there (a volume that is not mounted?)"
+                    + "time, check that its data folder exists (a volume that is not mounted?)"
             )
         case .versionIsUnsupported(let version):
             (
@@ -105,16 +105,16 @@ package enum TopologyText {
             )
         case .goalWouldBeLost(let goal):
             (
-                "shards that have to survive a \(goal) could not any more",
+                "shards that have to survive a \(goal) could no longer do so",
                 "add a node to their jurisdiction first, or allow it: --allow-fewer-replicas"
             )
         case .needsVersion(let version):
             (
                 "this needs version \(version) on all nodes",
-                "sunny cluster version tells which node holds it back"
+                "sunny cluster version shows which node holds it back"
             )
         case .noSuchShard:
-            ("it has no such shard", "sunny cluster shards lists them")
+            ("the cluster has no such shard", "sunny cluster shards lists them")
         case .cannotSplit(let obstacle): explain(obstacle)
         case .release(let obstacle): ReleaseInput.explain(obstacle)
         case .cannotPlace(.noNodes):
@@ -133,7 +133,7 @@ package enum TopologyText {
                 "make a new one there: sunny cluster split --jurisdiction"
             )
         case .noSuchNode:
-            ("it has no such node", "sunny cluster members lists them")
+            ("the cluster has no such node", "sunny cluster members lists them")
         case .isLeaving:
             ("the node is leaving", "let it finish; it can join again with an empty folder")
         case .tooFewLeft(let needed):

@@ -83,7 +83,7 @@ package struct ErasureInput: AdminInput {
         switch state {
         case .unknown: throw AdminError(404, "there is no \(subject)")
         case .attached(let customer):
-            throw .invalid("\(subject) belongs to \(customer): erase that")
+            throw .invalid("\(subject) belongs to \(customer): erase that customer")
         case .held:
             throw .invalid("\(subject) is under a legal hold: see sunny compliance holds list")
         case .searching: break

@@ -10,41 +10,45 @@ import Primitives
 
 struct CESOPCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "cesop", abstract: "Write a quarter's CESOP messages, or their corrections.",
+        commandName: "cesop",
+        abstract: "Write a quarter's EU VAT report (CESOP), or its corrections.",
         discussion: """
             EXAMPLE:
               sunny compliance report cesop 2026-Q3 --bic SUNNDEFF --into cesop/2026-Q3
 
-            The folder remembers its messages. A later run writes only corrections, deletions and \
-            omitted payees. Send the files in the order of their numbers.
+            The folder keeps a register of the messages that were written. A later run writes only \
+            corrections, deletions and omitted payees. Send the files in the order of their \
+            numbers.
             """)
 
-    @Argument(help: "Such as 2026-Q3.")
+    @Argument(help: "The quarter, such as 2026-Q3.")
     var quarter: String
 
     @Option(help: "The reporting provider's BIC.")
     var bic: String
 
-    @Option(help: "Its home member state. [default: that of the BIC]")
+    @Option(help: "The provider's home member state. [default: that of the BIC]")
     var home: String?
 
     @Option(help: "The member state that gets the report. [default: the home state]")
     var country: String?
 
-    @Option(help: "The folder of this quarter and state.", completion: .directory)
+    @Option(
+        help: "The output folder. Use one for each quarter and member state.",
+        completion: .directory)
     var into: String
 
     @Option(help: "A file that was fully rejected or never sent; may be repeated.")
     var rejected: [String] = []
 
-    @Option(help: "The largest file, from 1 to 1000.")
+    @Option(help: "The size limit of each file in megabytes, from 1 to 1000.")
     var megabytes = 1000
 
     @OptionGroup var options: FilingOptions
 
     func validate() throws {
         guard (1...1000).contains(megabytes) else {
-            throw ValidationError("--megabytes is from 1 to 1000")
+            throw ValidationError("--megabytes must be from 1 to 1000")
         }
         guard bic.wholeMatch(of: /[A-Za-z]{6}[A-Za-z0-9]{2}(?:[A-Za-z0-9]{3})?/) != nil else {
             throw ValidationError("a BIC has 8 or 11 letters and digits, such as SUNNDEFF")
@@ -59,7 +63,7 @@ struct CESOPCommand: ParsableCommand {
             home ?? String(bic.dropFirst(4).prefix(2)), in: Union.eu,
             else: "name a member state of the EU by --home")
         let state = try ComplianceReportCommand.country(
-            country ?? home.code, in: Union.eu, else: "--country is a member state of the EU")
+            country ?? home.code, in: Union.eu, else: "--country must be a member state of the EU")
         let session = try FilingSession(period, options)
         let folder = try CESOPFolder(into)
         var register = try folder.register(
@@ -99,7 +103,8 @@ private final class CESOPFolder: CESOPSink {
         try Files.makeFolder(path)
         guard let lock = try FileLock(path + "/.lock") else {
             throw CommandFailure(
-                .tryAgain, "another report is being written", at: path, remedy: "wait for its end")
+                .tryAgain, "another report is being written", at: path, remedy: "wait until it ends"
+            )
         }
         (self.path, self.lock) = (path, lock)
         try Files.makeFolder(drafts)
@@ -119,7 +124,7 @@ private final class CESOPFolder: CESOPSink {
             let old = found.terms
             throw CommandFailure(
                 .usage,
-                "the folder is of \(old.quarter), from \(old.bic) in \(old.home) "
+                "the folder holds the report of \(old.quarter), from \(old.bic) in \(old.home) "
                     + "to \(old.country), \(old.source)", at: path, remedy: "name another folder")
         }
         for name in Files.names(in: drafts) where !found.messages.contains(where: { $0.id == name })
@@ -170,6 +175,6 @@ private final class CESOPFolder: CESOPSink {
         guard !isDone else { return }
         throw CommandFailure(
             .unavailable, "cannot write a message: \(String(cString: strerror(errno)))", at: path,
-            remedy: "make room, and run the command again")
+            remedy: "free some disk space, and run the command again")
     }
 }

@@ -8,13 +8,14 @@ import Primitives
 
 struct ComplianceReportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "report", abstract: "Write a report to an authority from the ledger.",
+        commandName: "report", abstract: "Write a regulatory or tax report from the ledger.",
         discussion: """
             EXAMPLE:
               sunny compliance report cesop 2026-Q3 --bic SUNNDEFF --into cesop/2026-Q3
 
-            A report has the merchants of the asked node's jurisdiction, and shows how it adds up \
-            to their balance transactions. Nothing is sent.
+            A report covers the merchants in the jurisdiction of the node that you connect to. The \
+            command reconciles the report with their balance transactions. It sends nothing to the \
+            authority.
             """,
         subcommands: [
             CESOPCommand.self, EBAReportCommand.self, Form1099KCommand.self, FraudRateCommand.self,
@@ -41,7 +42,7 @@ struct EBAReportCommand: ParsableCommand {
               sunny compliance report eba 2026-H1 --country DE --into fraud.csv
             """)
 
-    @Argument(help: "Such as 2026-H1.")
+    @Argument(help: "The half year, such as 2026-H1.")
     var half: String
 
     @Option(help: "The provider's country: payers there are domestic.")
@@ -60,9 +61,9 @@ struct EBAReportCommand: ParsableCommand {
         let period = try ComplianceReportCommand.valid(
             FilingPeriod(half, .half), else: "a half year is written as 2026-H1")
         let home = try ComplianceReportCommand.country(
-            country, in: Union.eea, else: "--country is a country of the EEA, such as DE")
+            country, in: Union.eea, else: "--country must be a country of the EEA, such as DE")
         let unit = try ComplianceReportCommand.valid(
-            Currency(code: currency), else: "--currency is a code such as eur")
+            Currency(code: currency), else: "--currency must be a code such as eur")
         let rates = try rates.read(to: unit, over: period, isAveraged: true)
         let session = try FilingSession(period, options)
         try session.write(
@@ -78,7 +79,7 @@ struct Form1099KCommand: ParsableCommand {
               sunny compliance report 1099-k 2026 --into 1099-k.csv
             """)
 
-    @Argument(help: "Such as 2026.")
+    @Argument(help: "The calendar year, such as 2026.")
     var year: String
 
     @Option(help: "The CSV file.", completion: .file())
@@ -101,7 +102,7 @@ struct Form1099KCommand: ParsableCommand {
 struct FraudRateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fraud-rate",
-        abstract: "Measure the fraud rate of 90 days, for the exemption by risk analysis.",
+        abstract: "Measure the 90-day fraud rate for PSD2's risk analysis (TRA) exemption.",
         discussion: """
             EXAMPLE:
               sunny compliance report fraud-rate eea --into fraud-rate.yaml
@@ -115,7 +116,7 @@ struct FraudRateCommand: ParsableCommand {
     @Argument(help: "The area of merchants and cards.")
     var area: Area
 
-    @Option(help: "A file for the rule pack.", completion: .file())
+    @Option(help: "Write the rule pack to this file.", completion: .file())
     var into: String?
 
     @OptionGroup var rates: FilingRatesOption

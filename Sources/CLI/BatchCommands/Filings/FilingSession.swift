@@ -11,10 +11,10 @@ import Requests
 
 /// The options of every report to an authority.
 struct FilingOptions: ParsableArguments {
-    @Option(help: "The mode. [default: live]")
+    @Option(help: "Report on test or live payments. [default: live]")
     var mode: ModeArgument?
 
-    @Flag(help: "A preview of a period that is not over.")
+    @Flag(help: "Preview a period that has not ended yet.")
     var soFar = false
 
     @OptionGroup var node: AdminOption
@@ -83,7 +83,7 @@ struct FilingSession {
             count += portion.lines.count
             if ContinuousClock.now - toldAt >= .seconds(1) {
                 toldAt = .now
-                Console.progress("\(count) transactions read, now of \(merchant)")
+                Console.progress("\(count) transactions read; reading \(merchant)")
             }
             return portion
         }

@@ -8,7 +8,8 @@ import Journal
 
 struct JournalCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "journal", abstract: "Inspect the journal of a stopped node.",
+        commandName: "journal",
+        abstract: "Inspect the journal (write-ahead log) of a stopped node.",
         discussion: """
             EXAMPLE:
               sunny journal verify ./demo/node-1
@@ -24,9 +25,9 @@ struct JournalInspectCommand: ParsableCommand {
               sunny journal inspect ./demo/node-1
               sunny journal inspect ./demo/node-1 --output json | jq '.groups[] | .last_index'
 
-            Prints segments, the indices, terms and votes of every group, and damage with its \
-            place; never what an entry says. Changes nothing. Exit code 0 whatever it finds; 69 \
-            when there is no journal; 75 while a node works in the folder.
+            Prints segments, the indices, terms and votes of every group, and the location of any \
+            damage. Never prints the contents of entries, and changes nothing. Exit code 0 even \
+            with damage; 69 when there is no journal; 75 while a node uses the folder.
             """)
 
     @OptionGroup var folder: JournalFolderArgument
@@ -47,8 +48,9 @@ struct JournalVerifyCommand: ParsableCommand {
 
             Reads every byte and changes nothing. Exit code 0 when everything that was \
             acknowledged can be read, 1 when something is damaged, with one line for each place \
-            and each group that misses entries; 69 when there is no journal; 75 while a node works \
-            in the folder. A last write torn by a crash is no damage: it was never acknowledged.
+            and each group that misses entries; 69 when there is no journal; 75 while a node uses \
+            the folder. A last write torn by a crash does not count as damage: it was never \
+            acknowledged.
             """)
 
     @OptionGroup var folder: JournalFolderArgument
@@ -102,7 +104,7 @@ struct JournalFolderArgument: ParsableArguments {
             }
             throw CommandFailure(
                 .unavailable, "there is no journal to read: \(error)", at: path,
-                remedy: "name the folder that node.data_directory names in a node's file, or the "
+                remedy: "name the node's data folder (node.data_directory), or the "
                     + "journal in it")
         }
     }

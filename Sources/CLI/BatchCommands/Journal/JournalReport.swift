@@ -157,9 +157,9 @@ enum JournalText {
         } else if inspection.isWhole {
             lines.append("Everything that was acknowledged can be read.")
         } else if report.groups.allSatisfy({ $0.damaged.isEmpty && $0.recoversThrough == nil }) {
-            lines.append("No entry is missing; the damaged places go with their segments.")
+            lines.append("No entry is missing; compaction will delete the damaged segments.")
         } else {
-            lines.append("The journal is damaged; votes and positions are whole.")
+            lines.append("The journal is damaged; votes and log positions are intact.")
         }
         return lines.joined(separator: "\n")
     }

@@ -2,7 +2,8 @@ import ArgumentParser
 
 struct LakeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lake", abstract: "Export payments as Delta tables, and query them.",
+        commandName: "lake",
+        abstract: "Export payments to a data lake (Delta tables), and query it.",
         discussion: """
             EXAMPLE:
               sunny lake export --config /etc/sunny/node.yaml

@@ -7,24 +7,27 @@ import Settings
 
 struct LakeExportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "export", abstract: "Keep the lake of a node's jurisdiction current.",
+        commandName: "export",
+        abstract: "Export a jurisdiction's changes to the data lake continuously.",
         discussion: """
             EXAMPLE:
               sunny lake export --config /etc/sunny/node.yaml
               sunny lake export --once --into /tmp/lake --dir /tmp/shop
 
-            Writes Parquet files with a Delta log, until Ctrl-C. The first export brings all \
-            earlier payments. It may be killed at any moment, and several may run at a time: each \
-            change arrives once.
+            Writes Parquet files with a Delta log, until Ctrl-C. The first export includes all \
+            earlier payments. You can kill an exporter at any moment, or run several at once: each \
+            change is exported exactly once.
             """)
 
     @Option(help: "The pause between two commits, from 1s to 1h.")
     var every = DurationArgument.seconds(10)
 
-    @Flag(help: "Return when the lake has all that was committed before.")
+    @Flag(help: "Exit once the lake has every change from before this command.")
     var once = false
 
-    @Flag(help: "Replace all rows of the lake by the cluster's present ones, as after a restore.")
+    @Flag(
+        help:
+            "Replace all rows of the lake with the cluster's current data. Use it after a restore.")
     var rebuild = false
 
     @OptionGroup var lake: LakeSourceOption

@@ -62,7 +62,7 @@ struct LakeExporter {
                     throw CommandFailure(
                         .tryAgain,
                         "the shard of the slots \(progress.ask(place).slots) does not answer",
-                        remedy: "sunny cluster status")
+                        remedy: "check the nodes: sunny cluster status")
                 }
                 Self.sleep(until: .now + .milliseconds(200))
             case .success, .failure: (place, heardAt) = (place + 1, .now)

@@ -9,14 +9,14 @@ import WebWire
 
 struct LakeQueryCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "query", abstract: "Answer a question in SQL from the lake, by DuckDB.",
+        commandName: "query", abstract: "Run an SQL query on the data lake with DuckDB.",
         discussion: """
             EXAMPLE:
               sunny lake query --dir /tmp/shop "SELECT status, count(*) FROM charges GROUP BY ALL"
               sunny lake query --from /srv/sunny/lake --jurisdiction eu "DESCRIBE refunds"
 
-            SHOW TABLES names the tables. They have each object as it is now; those of the schema \
-            raw have all its versions. No node has to run.
+            SHOW TABLES lists the tables. They hold the latest version of each object. The tables \
+            in the schema raw hold every version. The command needs no running node.
             """)
 
     @Argument(help: "One SELECT in DuckDB's dialect.")
@@ -37,7 +37,7 @@ struct LakeQueryCommand: ParsableCommand {
     @Option(help: "The time limit, such as 10s or 1h.")
     var timeout = DurationArgument.seconds(300)
 
-    @Option(help: "The memory limit. [default: lake.query_megabytes]")
+    @Option(help: "The memory limit in megabytes. [default: lake.query_megabytes]")
     var megabytes: Int?
 
     @OptionGroup var output: OutputOption
@@ -110,7 +110,7 @@ struct LakeQueryCommand: ParsableCommand {
             case .noEngine:
                 (.unavailable, "pip install duckdb-cli, or set lake.engine or SUNNY_DUCKDB")
             case .noLake: (.unavailable, "run sunny lake export")
-            case .busy: (.tryAgain, "wait for your other query over this bucket")
+            case .busy: (.tryAgain, "wait until your other query on this bucket ends")
             case .timeout: (.failed, "narrow the query, or raise --timeout")
             case .outOfMemory: (.failed, "narrow the query, or raise --megabytes")
             case .tooLarge: (.failed, "add a LIMIT, or read the tables with an engine of your own")

@@ -78,7 +78,7 @@ struct LakeSource {
     var unreadable: CommandFailure {
         CommandFailure(
             .unavailable, "the node's changes cannot be read", at: "\(address)",
-            remedy: "use the sunny that runs the node")
+            remedy: "use the same release of sunny as the node")
     }
 
     var otherHistory: CommandFailure {
@@ -94,13 +94,13 @@ struct LakeSource {
         if case LakeError.damaged = error {
             return CommandFailure(
                 .badConfiguration, "\(error)", at: site.place,
-                remedy: "an export into an empty place brings all rows again")
+                remedy: "export all rows again, into an empty destination")
         }
         return CommandFailure(
             .unavailable, "the lake cannot be used: \(error)", at: site.place,
-            remedy: "check its address, its permissions and its room")
+            remedy: "check its address, its permissions and its free space")
     }
 
     private static let remedy =
-        "name another place, or replace its rows: sunny lake export --rebuild --once"
+        "name another destination, or replace its rows: sunny lake export --rebuild --once"
 }

@@ -9,7 +9,7 @@ import Topology
 
 struct LakeStatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Show the lake's tables, and the changes that it lacks.",
+        commandName: "status", abstract: "Show the data lake's tables and the export lag.",
         discussion: """
             EXAMPLE:
               sunny lake status --config /etc/sunny/node.yaml

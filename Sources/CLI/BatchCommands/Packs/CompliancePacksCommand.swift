@@ -10,7 +10,8 @@ import WebWire
 
 struct CompliancePacksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "packs", abstract: "Check, sign and install dated rules of law.",
+        commandName: "packs",
+        abstract: "Check, sign and install regulatory rule packs, such as PSD2.",
         discussion: """
             EXAMPLE:
               sunny compliance packs install eea --dir /tmp/shop
@@ -26,13 +27,14 @@ struct CompliancePacksCommand: ParsableCommand {
 
 struct RulePacksListCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the rule packs, and what their shadows would change.",
+        commandName: "list",
+        abstract: "List the rule packs, and the effect of those in shadow mode.",
         discussion: """
             EXAMPLE:
               sunny compliance packs list --dir /tmp/shop
             """)
 
-    @Flag(help: "Show their rules and parameters too.")
+    @Flag(help: "Also show each pack's rules and parameters.")
     var rules = false
 
     @OptionGroup var node: AdminOption
@@ -67,21 +69,22 @@ struct RulePacksListCommand: WatchableCommand {
 
 struct RulePackInstallCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "install", abstract: "Run a rule pack in the shadow.",
+        commandName: "install", abstract: "Install a rule pack in shadow mode.",
         discussion: """
             EXAMPLE:
               sunny compliance packs install eea --jurisdiction eu --dir /tmp/shop
 
-            A shipped pack or a YAML file is signed with your certificate. It changes no payment \
-            until sunny compliance packs promote. The command is safe to repeat.
+            The command signs a built-in pack or a YAML file with your certificate. The pack \
+            affects no payment until you run sunny compliance packs promote. The command is safe \
+            to repeat.
             """)
 
     @OptionGroup var source: RulePackArgument
 
-    @Option(help: "The cluster's jurisdiction in which it applies. [default: the only one]")
+    @Option(help: "The jurisdiction in which the pack applies. [default: the only one]")
     var jurisdiction: String?
 
-    @Flag(help: "Install it even if this version, or a later one, was installed before.")
+    @Flag(help: "Install the pack even if this or a later version was installed before.")
     var force = false
 
     @OptionGroup var node: AdminOption
@@ -109,10 +112,10 @@ struct RulePackInstallCommand: ParsableCommand {
 
 /// Names an installed pack.
 struct InstalledPackOptions: ParsableArguments {
-    @Argument(help: "The pack's name, or its id, which makes the command safe to repeat.")
+    @Argument(help: "The pack's name or id. With the id, the command is safe to repeat.")
     var pack: String
 
-    @Option(help: "Its jurisdiction, where several have a pack of that name.")
+    @Option(help: "The pack's jurisdiction, if several have a pack of that name.")
     var jurisdiction: String?
 
     @OptionGroup var node: AdminOption
@@ -141,7 +144,7 @@ struct InstalledPackOptions: ParsableArguments {
 
 struct RulePackPromoteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "promote", abstract: "Put a rule pack from the shadow into force.",
+        commandName: "promote", abstract: "Enforce a rule pack that runs in shadow mode.",
         discussion: """
             EXAMPLE:
               sunny compliance packs promote eea --dir /tmp/shop
@@ -154,13 +157,13 @@ struct RulePackPromoteCommand: ParsableCommand {
 
 struct RulePackRollbackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rollback", abstract: "Take a rule pack back.",
+        commandName: "rollback", abstract: "Roll back a rule pack.",
         discussion: """
             EXAMPLE:
               sunny compliance packs rollback eea --dir /tmp/shop
 
-            Removes the pack in the shadow. Without one, the pack in force is replaced by its \
-            predecessor, or by none.
+            Removes the version in shadow mode. If there is none, replaces the enforced version \
+            with the previous one. If there is no previous version, removes the pack.
             """)
 
     @OptionGroup var options: InstalledPackOptions
@@ -183,7 +186,8 @@ extension AdminOption {
         let answer = try change(
             .install, RulePackInput(pack: "\(file.id)", force: force),
             body: Base64.encoded(file.bytes),
-            remedy: "sunny compliance packs sign signs a pack anew; --force takes an older version")
+            remedy:
+                "sunny compliance packs sign signs a pack again; --force installs an older version")
         try tellRulePacks(answer, output)
     }
 

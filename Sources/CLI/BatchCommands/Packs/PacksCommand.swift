@@ -64,13 +64,14 @@ struct PacksInstallCommand: ParsableCommand {
             EXAMPLE:
               sunny packs install ranges.pack --dir /tmp/shop
 
-            The pack before stays in use until this one is whole. The command is safe to repeat.
+            The previous pack stays in use until this one is fully transferred. The command is \
+            safe to repeat.
             """)
 
-    @Argument(help: "The pack.", completion: .file())
+    @Argument(help: "The pack file.", completion: .file())
     var file: String
 
-    @Flag(help: "Install it even if it is older or much shorter, or its rates look wrong.")
+    @Flag(help: "Install the pack even if it is older or much shorter, or its rates look wrong.")
     var force = false
 
     @OptionGroup var node: AdminOption
@@ -93,7 +94,7 @@ struct PacksInstallCommand: ParsableCommand {
         head.fields(pack.head, pack.signature)
         try node.change(
             .stage, input, body: Base64.encoded(head.bytes),
-            remedy: "sunny packs list shows the installed one; sunny packs sign signs a pack anew")
+            remedy: "sunny packs list shows the installed one; sunny packs sign signs a pack again")
         try upload(pack.pieces, of: kind, id)
         let remedy =
             kind == .rates ? "compare sunny rates inspect with sunny rates list" : Self.remedy
@@ -127,15 +128,15 @@ struct PacksInstallCommand: ParsableCommand {
 
 struct PacksRollbackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rollback", abstract: "Replace a pack by its predecessor.",
+        commandName: "rollback", abstract: "Roll back to the previous pack of a kind.",
         discussion: """
             EXAMPLE:
               sunny packs rollback card-ranges --dir /tmp/shop
 
-            Without a predecessor, the cluster has no pack of that kind from then on.
+            If there is no previous pack, the cluster is left without a pack of that kind.
             """)
 
-    @Argument(help: "The kind, or the pack's id, which makes the command safe to repeat.")
+    @Argument(help: "The pack's kind or id. With the id, the command is safe to repeat.")
     var pack: String
 
     @OptionGroup var node: AdminOption
@@ -170,7 +171,7 @@ struct PacksSignCommand: ParsableCommand {
             Replaces an earlier signature. The pack keeps its id.
             """)
 
-    @Argument(help: "The pack.", completion: .file())
+    @Argument(help: "The pack file.", completion: .file())
     var file: String
 
     @OptionGroup var signer: SignerOption
@@ -195,7 +196,8 @@ extension PacksPage.Kind {
 
 extension AdminOption {
     private static let tooOld = CommandFailure(
-        .tryAgain, "packs need version 11 of the cluster", remedy: "sunny cluster version")
+        .tryAgain, "packs need version 11 of the cluster",
+        remedy: "upgrade all nodes, and see sunny cluster version")
 
     fileprivate func packsPage() throws(CommandFailure) -> PacksPage {
         let found: PacksPage = try page("packs")
@@ -207,7 +209,7 @@ extension AdminOption {
         guard let found = try packsPage().kinds.first(where: { $0.kind == kind.name }) else {
             throw CommandFailure(
                 .tryAgain, "packs of \(kind.name) need a newer version of the cluster",
-                remedy: "sunny cluster version")
+                remedy: "upgrade all nodes, and see sunny cluster version")
         }
         return found
     }
@@ -238,7 +240,8 @@ struct PackSummary: Encodable {
     let signedBy: String?
 
     var text: String {
-        "\(kind) pack \(id) of \(date) in \(file): \(entries) entries, \(ByteProgress.text(bytes))"
+        "\(kind) pack \(id) of \(date) in \(file): "
+            + "\(entries) \(entries == 1 ? "entry" : "entries"), \(ByteProgress.text(bytes))"
             + (signedBy.map { ", signed by \($0)" } ?? "")
     }
 }
@@ -273,9 +276,9 @@ extension PackFile.Refusal {
     func failure(at path: String) -> CommandFailure {
         let remedy =
             switch self {
-            case .notAPack: "make one of a CSV file: sunny ranges pack, or sunny rates pack"
-            case .cut, .damaged: "copy it again, or make it anew"
-            case .unsupported: "make it with this release"
+            case .notAPack: "build a pack from a CSV file: sunny ranges pack, or sunny rates pack"
+            case .cut, .damaged: "copy the file again, or rebuild the pack"
+            case .unsupported: "rebuild the pack with this release"
             case .tooLarge: "leave out some of its rows"
             }
         return CommandFailure(.badConfiguration, description, at: path, remedy: remedy)

@@ -9,7 +9,7 @@ import Vault
 
 struct RangesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ranges", abstract: "Make a pack of card ranges, and look up a prefix.",
+        commandName: "ranges", abstract: "Build a pack of card (BIN) ranges, or look up a BIN.",
         discussion: """
             EXAMPLE:
               sunny ranges pack bins.csv --into ranges.pack --dir /tmp/shop
@@ -21,28 +21,31 @@ struct RangesCommand: ParsableCommand {
 
 struct RangesPackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "pack", abstract: "Make a pack of a table of ranges, and sign it.",
+        commandName: "pack", abstract: "Build a signed pack from a CSV table of BIN ranges.",
         discussion: """
             EXAMPLE:
               sunny ranges pack bins.csv --into ranges.pack --operator ./ops/ada
               sunny ranges pack bins.csv --into ranges.pack --column low=Von --column high=Bis
 
             Each row has a prefix, or the first and last number of a range, and a country; funding \
-            and product are optional. Where ranges overlap, the narrowest counts.
+            and product are optional. Where ranges overlap, the narrowest one applies.
             """)
 
     @Argument(help: "The table as CSV; - is standard input.", completion: .file())
     var file: String
 
-    @Option(help: "The file to write.", completion: .file())
+    @Option(help: "The pack file to write.", completion: .file())
     var into: String
 
-    @Option(help: "The day of the table, such as 2026-12-01. [default: today]")
+    @Option(help: "The date of the table, such as 2026-12-01. [default: today]")
     var date: String?
 
     @Option(
         help: ArgumentHelp(
-            "The heading of low, high, country, funding, prepaid or product; none leaves it out.",
+            """
+            The CSV heading for low, high, country, funding, prepaid or product. The heading none \
+            omits the field.
+            """,
             valueName: "column=heading"))
     var column: [String] = []
 
@@ -122,7 +125,7 @@ struct RangesPackCommand: ParsableCommand {
     private func read(into reader: inout RangeReader) throws {
         var unreadable: CommandFailure {
             CommandFailure(
-                .unavailable, "cannot read it: \(String(cString: strerror(errno)))", at: file,
+                .unavailable, "cannot read the file: \(String(cString: strerror(errno)))", at: file,
                 remedy: "name a CSV file")
         }
         let descriptor = open(file == "-" ? "/dev/stdin" : file, O_RDONLY | O_CLOEXEC)
@@ -142,7 +145,7 @@ struct RangesPackCommand: ParsableCommand {
 
 struct RangesInspectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "inspect", abstract: "Show the ranges of a prefix in a pack.",
+        commandName: "inspect", abstract: "Look up a BIN in a pack file.",
         discussion: """
             EXAMPLE:
               sunny ranges inspect ranges.pack 457173
@@ -150,7 +153,7 @@ struct RangesInspectCommand: ParsableCommand {
             Exit code 1 when no range has the prefix.
             """)
 
-    @Argument(help: "The pack.", completion: .file())
+    @Argument(help: "The pack file.", completion: .file())
     var file: String
 
     @OptionGroup var prefix: PrefixArgument
@@ -168,7 +171,7 @@ struct RangesInspectCommand: ParsableCommand {
 
 struct RangesLookupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lookup", abstract: "Show the ranges of a prefix as a node has them.",
+        commandName: "lookup", abstract: "Look up a BIN in the card ranges that a node uses.",
         discussion: """
             EXAMPLE:
               sunny ranges lookup 45717360 --dir /tmp/shop
@@ -184,7 +187,7 @@ struct RangesLookupCommand: ParsableCommand {
 }
 
 struct PrefixArgument: ParsableArguments {
-    @Argument(help: "Up to eleven digits.")
+    @Argument(help: "The BIN, or another prefix of a card number: 1 to 11 digits.")
     var prefix: String
 
     func validate() throws {
@@ -196,7 +199,8 @@ struct PrefixArgument: ParsableArguments {
     fileprivate func tell(_ page: RangesPage, _ output: OutputOption) throws {
         guard let id = page.pack else {
             throw CommandFailure(
-                .unavailable, "this node has no card ranges", remedy: "sunny packs install FILE")
+                .unavailable, "this node has no card ranges",
+                remedy: "install them: sunny packs install FILE")
         }
         var table = TextTable("FROM", "TO", "COUNTRY", "FUNDING", "PRODUCT")
         for range in page.ranges {

@@ -10,7 +10,7 @@ import Vault
 
 struct RatesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rates", abstract: "Make a pack of exchange rates, and show those in use.",
+        commandName: "rates", abstract: "Build a pack of exchange rates, or list the rates in use.",
         discussion: """
             EXAMPLE:
               sunny rates pack eurofxref.csv --rate kes=151.2 --into rates.pack --dir /tmp/shop
@@ -22,13 +22,13 @@ struct RatesCommand: ParsableCommand {
 
 struct RatesPackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "pack", abstract: "Make a pack of the ECB's rates and your own, and sign it.",
+        commandName: "pack", abstract: "Build a signed pack from the ECB's rates and your own.",
         discussion: """
             EXAMPLE:
               sunny rates pack eurofxref.csv own.csv --into rates.pack --operator ./ops/ada
 
             A rate is the price of one euro. A later file replaces the rates of an earlier one, \
-            and --rate those of all files.
+            and --rate overrides all files.
             """)
 
     @Argument(help: "CSV files in the ECB's layout.", completion: .file())
@@ -37,16 +37,16 @@ struct RatesPackCommand: ParsableCommand {
     @Option(help: ArgumentHelp("A rate of your own, such as kes=151.2.", valueName: "code=rate"))
     var rate: [String] = []
 
-    @Option(help: "The file to write.", completion: .file())
+    @Option(help: "The pack file to write.", completion: .file())
     var into: String
 
-    @Option(help: "Take the newest rates through this day, such as 2026-12-01. [default: today]")
+    @Option(help: "Use the newest rates up to this date, such as 2026-12-01. [default: today]")
     var date: String?
 
-    @Option(help: "The order in dates such as 01/02/2026, where the file does not show it.")
+    @Option(help: "The order of day and month in ambiguous dates such as 01/02/2026.")
     var dates: DialectArgument<CSVDialect.DateOrder>?
 
-    @Flag(help: "Take a rate that has doubled or halved since the day before in its file.")
+    @Flag(help: "Accept a rate that has doubled or halved since the previous day in its file.")
     var force = false
 
     @OptionGroup var signer: SignerOption
@@ -77,7 +77,7 @@ struct RatesPackCommand: ParsableCommand {
         var warnings: [String] = []
         if case let unknown = read.flatMap(\.unknownHeadings), !unknown.isEmpty {
             warnings.append(
-                "left out, as no currency: \(unknown.prefix(20).joined(separator: ", "))")
+                "unknown currencies were left out: \(unknown.prefix(20).joined(separator: ", "))")
         }
         if summary.signedBy == nil {
             warnings.append("clusters refuse the pack until it is signed: sunny packs sign")
@@ -96,7 +96,7 @@ struct RatesPackCommand: ParsableCommand {
     private func read(_ path: String, through day: CivilDay) throws(CommandFailure) -> RateFile {
         guard let bytes = Files.read(path) else {
             throw CommandFailure(
-                .unavailable, "cannot read it", at: path, remedy: "name a CSV file")
+                .unavailable, "cannot read the file", at: path, remedy: "name a CSV file")
         }
         let file: RateFile
         do { file = try RateFile(bytes, through: day, order: dates?.word.order) } catch {
@@ -107,7 +107,7 @@ struct RatesPackCommand: ParsableCommand {
         if let stale = file.rates.first(where: { $0.isStale(on: day) }) {
             throw CommandFailure(
                 .badConfiguration, "the rates are stale: the newest are of \(stale.day)", at: path,
-                remedy: "fetch the file again; a rate counts for \(EuroRate.lifetimeDays) days")
+                remedy: "fetch the file again; a rate is valid for \(EuroRate.lifetimeDays) days")
         }
         if let jump = file.jump, !force {
             throw CommandFailure(
@@ -125,7 +125,7 @@ struct RatesInspectCommand: ParsableCommand {
               sunny rates inspect rates.pack
             """)
 
-    @Argument(help: "The pack.", completion: .file())
+    @Argument(help: "The pack file.", completion: .file())
     var file: String
 
     @OptionGroup var output: OutputOption

@@ -14,7 +14,8 @@ import Vault
 /// Names a rule pack outside a cluster.
 struct RulePackArgument: ParsableArguments {
     @Argument(
-        help: "eea, uk, india, us or schemes; a YAML file; or a signed pack.", completion: .file())
+        help: "A built-in pack (eea, uk, india, us, schemes), a YAML file, or a signed pack.",
+        completion: .file())
     var pack: String
 
     /// - Parameter jurisdiction: asked for a source, which has none.
@@ -26,7 +27,8 @@ struct RulePackArgument: ParsableArguments {
             throw CommandFailure(
                 .unavailable, "there is no shipped pack of this name, and no readable file",
                 at: pack,
-                remedy: "shipped are \(RulePackSource.shippedNames.joined(separator: ", "))"
+                remedy:
+                    "the built-in packs are \(RulePackSource.shippedNames.joined(separator: ", "))"
             )
         }
         let isSource = !bytes.starts(with: "SUNNYPACK".utf8)
@@ -68,13 +70,13 @@ struct RulePackArgument: ParsableArguments {
 
 struct RulePackSourceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "source", abstract: "Print the YAML of a shipped rule pack.",
+        commandName: "source", abstract: "Print the YAML of a built-in rule pack.",
         discussion: """
             EXAMPLE:
               sunny compliance packs source eea > eea.yaml
             """)
 
-    @Argument(help: "eea, uk, india, us or schemes.")
+    @Argument(help: "The pack's name: eea, uk, india, us or schemes.")
     var name: String
 
     @OptionGroup var output: OutputOption
@@ -83,7 +85,8 @@ struct RulePackSourceCommand: ParsableCommand {
         guard let yaml = RulePackSource.yaml(ofShipped: name) else {
             throw CommandFailure(
                 .usage, "no pack \(name) is shipped",
-                remedy: "shipped are \(RulePackSource.shippedNames.joined(separator: ", "))")
+                remedy:
+                    "the built-in packs are \(RulePackSource.shippedNames.joined(separator: ", "))")
         }
         output.tell(["name": name, "source": yaml], String(yaml.dropLast()))
     }
@@ -91,23 +94,23 @@ struct RulePackSourceCommand: ParsableCommand {
 
 struct RulePackCheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Run the examples of a rule pack, or try a payment on it.",
+        commandName: "check", abstract: "Run a rule pack's examples, or test a payment against it.",
         discussion: """
             EXAMPLE:
               sunny compliance packs check eea --fact 'amount=40 eur' --fact card_country=DE
 
-            It needs no cluster, and checks no signature.
+            The command needs no cluster, and checks no signature.
             """)
 
     @OptionGroup var source: RulePackArgument
 
-    @Option(help: ArgumentHelp("A fact of the payment to try.", valueName: "name=value"))
+    @Option(help: ArgumentHelp("An attribute of the payment to test.", valueName: "name=value"))
     var fact: [String] = []
 
-    @Option(help: "Its day or time, such as 2027-04-01. [default: now]")
+    @Option(help: "The payment's date or time, such as 2027-04-01. [default: now]")
     var at: String?
 
-    @Flag(help: "Measure that ruling, with all shipped packs beside this one.")
+    @Flag(help: "Time the evaluation of this pack together with all built-in packs.")
     var time = false
 
     @OptionGroup var output: OutputOption
@@ -173,15 +176,16 @@ struct RulePackSignCommand: ParsableCommand {
               sunny compliance packs sign eea.yaml --jurisdiction eu --into eea.pack \\
                 --operator ./ada
 
-            A signed pack keeps its content and gets today's date, which keeps a feed fresh.
+            Signing a pack again keeps its content and sets its date to today. Do this regularly, \
+            so that a feed does not become stale.
             """)
 
     @OptionGroup var source: RulePackArgument
 
-    @Option(help: "The cluster's jurisdiction in which it applies.")
+    @Option(help: "The jurisdiction in which the pack applies.")
     var jurisdiction: String
 
-    @Option(help: "The file to write.", completion: .file())
+    @Option(help: "The pack file to write.", completion: .file())
     var into: String
 
     @OptionGroup var signer: SignerOption

@@ -11,7 +11,7 @@ import Vault
 
 struct SanctionsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sanctions", abstract: "Screen merchants against OFAC's lists.",
+        commandName: "sanctions", abstract: "Screen merchants against OFAC's sanctions lists.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions pack sdn.csv alt.csv --into ofac.pack --dir /tmp/shop
@@ -26,7 +26,7 @@ struct SanctionsCommand: ParsableCommand {
 
 struct SanctionsPackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "pack", abstract: "Make a pack of OFAC's files, and sign it.",
+        commandName: "pack", abstract: "Build a signed pack from OFAC's CSV files.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions pack sdn.csv alt.csv --into ofac.pack --dir /tmp/shop
@@ -37,13 +37,13 @@ struct SanctionsPackCommand: ParsableCommand {
     @Argument(help: "OFAC's CSV files of entries and of aliases.", completion: .file())
     var files: [String]
 
-    @Option(help: "The file to write.", completion: .file())
+    @Option(help: "The pack file to write.", completion: .file())
     var into: String
 
-    @Option(help: "The day of the files, such as 2026-12-01. [default: today]")
+    @Option(help: "The date of the files, such as 2026-12-01. [default: today]")
     var date: String?
 
-    @Flag(help: "Take files without OFAC's end mark, and a list without aliases.")
+    @Flag(help: "Accept files without OFAC's end-of-file mark, and a list without aliases.")
     var force = false
 
     @OptionGroup var signer: SignerOption
@@ -60,7 +60,7 @@ struct SanctionsPackCommand: ParsableCommand {
         for path in files {
             guard let bytes = Files.read(path) else {
                 throw CommandFailure(
-                    .unavailable, "cannot read it", at: path, remedy: "name OFAC's CSV files")
+                    .unavailable, "cannot read the file", at: path, remedy: "name OFAC's CSV files")
             }
             do { try read.read(bytes) } catch { throw Self.failure(error, at: path) }
         }
@@ -91,13 +91,13 @@ struct SanctionsPackCommand: ParsableCommand {
 
 struct SanctionsSearchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "search", abstract: "Look for names in a pack, as a cluster would.",
+        commandName: "search", abstract: "Screen names against a pack file, as a cluster would.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions search ofac.pack "Vortan Shipping Ltd"
             """)
 
-    @Argument(help: "The pack.", completion: .file())
+    @Argument(help: "The pack file.", completion: .file())
     var file: String
 
     @Argument(help: "The names, each in quotes.")
@@ -135,7 +135,7 @@ struct SanctionsSearchCommand: ParsableCommand {
 
 struct SanctionsHitsCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "hits", abstract: "List the hits that hold payouts.",
+        commandName: "hits", abstract: "List the sanctions hits that block payouts.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions hits --dir /tmp/shop
@@ -163,7 +163,9 @@ struct SanctionsHitsCommand: WatchableCommand {
             usleep(200_000)
             page = try node.page(path)
         }
-        let list = page.list.map { "list \($0.id) of \($0.date), \($0.entries) entries" }
+        let list = page.list.map {
+            "list \($0.id) of \($0.date), \($0.entries) \($0.entries == 1 ? "entry" : "entries")"
+        }
         var lines = [
             "\(list ?? "no list is installed"); hits: \(page.undecided) open, "
                 + "\(page.confirmed) confirmed"
@@ -185,12 +187,13 @@ struct SanctionsHitsCommand: WatchableCommand {
 
 struct SanctionsClearCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clear", abstract: "Decide that a hit does not hold payouts.",
+        commandName: "clear", abstract: "Clear a hit, such as a false positive.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions clear acct_1a0…:1 --note "born 1991" --dir /tmp/shop
 
-            Later lists leave it cleared. Payouts go on once all of the merchant's hits are.
+            The hit stays cleared when you install later lists. Payouts resume once all of the \
+            merchant's hits are cleared.
             """)
 
     @OptionGroup var decision: HitDecision
@@ -200,7 +203,7 @@ struct SanctionsClearCommand: ParsableCommand {
 
 struct SanctionsConfirmCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "confirm", abstract: "Decide that a hit is the listed party.",
+        commandName: "confirm", abstract: "Confirm a hit as a true match.",
         discussion: """
             EXAMPLE:
               sunny compliance sanctions confirm acct_1a0…:1 --note "case 17" --dir /tmp/shop
@@ -214,10 +217,10 @@ struct SanctionsConfirmCommand: ParsableCommand {
 }
 
 struct HitDecision: ParsableArguments {
-    @Argument(help: "The hit, as `sunny compliance sanctions hits` names it.")
+    @Argument(help: "The hit's id, from `sunny compliance sanctions hits`.")
     var hit: String
 
-    @Option(help: "The reason, which the hit and the audit log keep.")
+    @Option(help: "The reason. It is stored with the hit and in the audit log.")
     var note: String
 
     @OptionGroup var node: AdminOption

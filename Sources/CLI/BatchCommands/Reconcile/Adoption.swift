@@ -48,8 +48,14 @@ struct Adoption {
 
         var text: String {
             let end =
-                isOpen ? opening : "the cluster stays closed: mend these, or add --accept-conflicts"
-            let remedy = "end each with sunny settlement resend or fail, once the cluster is open"
+                isOpen
+                ? opening
+                : "the cluster stays closed: resolve the conflicts, or add --accept-conflicts"
+            let remedy =
+                """
+                decide each held order with sunny settlement resend or fail, once the cluster is \
+                open
+                """
             let heldLines = held.map { "held: \($0)" } + (held.isEmpty ? [] : [remedy])
             let conflictLines = conflicts.map { "conflict: \($0)" }
             return
@@ -94,7 +100,7 @@ struct Adoption {
         ] where page.doubts == nil {
             guard let missing = Set(names).subtracting(given.map(\.name)).min() else { continue }
             throw CommandFailure(
-                .usage, "money may have moved at \(missing), and no journal is its",
+                .usage, "money may have moved at \(missing), and its journal is not named",
                 remedy:
                     "name it: --\(option) \(missing)=FILE; or run sunny cluster version --raise, "
                     + "after which none is needed")
@@ -332,7 +338,8 @@ struct Adoption {
         while true {
             let answer = try node.change(
                 action, input, body: body,
-                remedy: ask == .checkOriginal ? Self.remedy : "the same command goes on from here")
+                remedy: ask == .checkOriginal ? Self.remedy : "run the same command again to resume"
+            )
             guard let step = JSON.decode(RestorePage.Step.self, Array(answer.line.utf8)) else {
                 throw node.noAnswer(try node.address())
             }

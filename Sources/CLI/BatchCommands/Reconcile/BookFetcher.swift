@@ -35,7 +35,7 @@ struct BookFetcher {
         } while CivilClock.now < end
         throw CommandFailure(
             .tryAgain, "none of these nodes owns the links to processors",
-            remedy: "name its admin port too: sunny links list shows the owner")
+            remedy: "add the link owner's address to --admin: sunny links list shows the owner")
     }
 
     /// Passes the batches behind `last` in order. One that cannot be read ends them: the nodes
@@ -91,7 +91,7 @@ struct BookFetcher {
         guard let page, !page.isPassing else {
             throw CommandFailure(
                 .tryAgain, "the books of \(account) are \(page?.fault ?? "not fetched")",
-                remedy: "is the processor reachable? sunny links list")
+                remedy: "check that the processor is reachable: sunny links list")
         }
         return page
     }

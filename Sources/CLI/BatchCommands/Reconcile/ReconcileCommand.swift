@@ -22,14 +22,14 @@ struct ReconcileCommand: ParsableCommand {
               sunny reconcile --admin 127.0.0.1:8081
               sunny reconcile --admin 127.0.0.1:8081 --journal acquirer=acquirer.sqlite
 
-            Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
-            to be named all, with an --admin each. A host or a bank is compared by its \
-            files, and a simulated one also by its journal. A processor's books are fetched by \
-            the link's owner, which has to be among the nodes. Changes nothing, except with \
-            --adopt: see sunny backup window.
+            If the nodes hold different shards, name all of them with --admin. An ISO 8583 host or \
+            a bank is compared by its settlement files or statements. A simulated one is also \
+            compared by its journal. The node that owns a processor's link fetches that \
+            processor's records, so name that node too. Only --adopt changes anything: see sunny \
+            backup window.
 
-            Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
-            (a break); 75 when they do not, and payments are still in flight after --timeout, or a \
+            Exit code 0 when all records agree; 1 when there is a mismatch (a break); 75 when \
+            there is no break, but payments are still in flight after --timeout or a restore's \
             window of doubt is open; 69 when a node does not answer.
             """)
 
@@ -48,7 +48,8 @@ struct ReconcileCommand: ParsableCommand {
     var bank: [JournalArgument] = []
 
     @Option(
-        help: "Where to write the result for Prometheus' textfile collector.", completion: .file())
+        help: "Write the result to this file, for Prometheus' textfile collector.",
+        completion: .file())
     var metricsFile: String?
 
     @OptionGroup var output: OutputOption
@@ -61,11 +62,18 @@ struct ReconcileCommand: ParsableCommand {
     @Option(help: "Compare only the payments through this day.")
     var to: String?
 
-    @Flag(help: "Take over what has happened since a restore, and open the cluster.")
+    @Flag(
+        help: "After a restore, record the activity since the restored time, and open the cluster.")
     var adopt = false
-    @Flag(help: "Open it even though some of that does not fit.")
+    @Flag(help: "With --adopt: open the cluster even if some records conflict.")
     var acceptConflicts = false
-    @Flag(help: "Give your word that the original cannot send, where its silence cannot be shown.")
+    @Flag(
+        help:
+            """
+            With --adopt: confirm that the original cluster can no longer send, if Sunny cannot \
+            verify it.
+            """
+    )
     var originalIsOff = false
     @Option(
         name: .customLong("operator"),
@@ -90,7 +98,7 @@ struct ReconcileCommand: ParsableCommand {
             throw ValidationError("--from and --to take days such as 2026-12-01, in this order")
         }
         guard !adopt || period == nil else {
-            throw ValidationError("--adopt takes no period")
+            throw ValidationError("--adopt takes no period: remove --from and --to")
         }
         guard adopt || !acceptConflicts else {
             throw ValidationError("--accept-conflicts goes with --adopt")
@@ -202,7 +210,7 @@ struct ReconcileCommand: ParsableCommand {
                 nodes: named.map { ("\($0)", $0) },
                 journals: journal.map { ($0.name, $0.path) },
                 banks: bank.map { ($0.name, $0.path) },
-                remedy: "are these the admin ports of running nodes?")
+                remedy: "check that these are the admin ports of running nodes")
         }
         let folder = DemoFolder(path: Files.absolute(dir))
         let demo = try folder.readDemo()
@@ -246,7 +254,9 @@ struct ReconcileCommand: ParsableCommand {
         } catch {
             throw CommandFailure(
                 .unavailable, "\(error)",
-                remedy: "is a journal damaged? $TMPDIR needs room for a kilobyte a payment")
+                remedy:
+                    "check the journals for damage, and that $TMPDIR has 1 kB free for each payment"
+            )
         }
     }
 
@@ -264,7 +274,7 @@ struct ReconcileCommand: ParsableCommand {
             guard answer.status != 503 else {
                 throw CommandFailure(
                     .tryAgain, "a shard does not answer \(name)",
-                    remedy: "does a majority of the nodes run? sunny cluster status")
+                    remedy: "check that a majority of the nodes is running: sunny cluster status")
             }
             return JSON.decode(Page.self, answer.body)
         }
@@ -300,7 +310,8 @@ struct ReconcileCommand: ParsableCommand {
                 throw CommandFailure(
                     .unavailable, missing?.what ?? "\(error)", at: journal.path,
                     remedy: missing?.remedy
-                        ?? "the journal of \(journal.name) should be there, running or not")
+                        ?? "the journal of \(journal.name) must exist, running or not"
+                )
             }
         }
         if let settlement, settlement.linksWithBooks != nil {
@@ -318,7 +329,7 @@ struct ReconcileCommand: ParsableCommand {
         if settlement != nil { spool.removed = try read("retention?removed=true", sides) }
         guard let missing = spool.missingJournal else { return }
         throw CommandFailure(
-            .usage, "payments went to the acquirer \(missing), and no journal is its",
+            .usage, "payments went to the acquirer \(missing), and its journal is not named",
             remedy: "name it, by the link's name: --journal \(missing)=FILE; "
                 + "a real host needs a folder for its files instead")
     }
@@ -378,7 +389,8 @@ struct ReconcileCommand: ParsableCommand {
         guard open.isEmpty else {
             throw CommandFailure(
                 .tryAgain, "shards are served by none of \(names)",
-                remedy: "name all nodes; does a majority of them run? sunny cluster status")
+                remedy: "name all nodes, and check that a majority is running: sunny cluster status"
+            )
         }
     }
 
@@ -419,14 +431,14 @@ struct ReconcileCommand: ParsableCommand {
         }
         guard let status else {
             throw CommandFailure(
-                .tryAgain, "\(name) broke off", at: "\(address)",
-                remedy: "is it running? sunny cluster status")
+                .tryAgain, "\(name) stopped answering", at: "\(address)",
+                remedy: "check that the node is running: sunny cluster status")
         }
         try result.get()
         guard isReadable || status != 200 else {
             throw CommandFailure(
-                .unavailable, "\(name) tells payments in another form", at: "\(address)",
-                remedy: "use the sunny that runs the node")
+                .unavailable, "\(name) lists payments in an unknown format", at: "\(address)",
+                remedy: "use the same release of sunny as the node")
         }
         return status == 200
     }

@@ -58,7 +58,8 @@ enum ReconcileText {
             "\(report.paymentCount) payments with \(report.attemptCount) attempts, "
                 + (report.transactionCount == 0 && !report.fileSources.isEmpty
                     ? "compared by files"
-                    : "\(report.transactionCount) transactions of the acquirers")
+                    : "\(report.transactionCount) transactions of the acquirers"
+                        + " (including refunds)")
         ]
         if !report.totals.isEmpty { parts.append(totals(report)) }
         if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }

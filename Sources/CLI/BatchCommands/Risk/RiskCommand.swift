@@ -6,7 +6,7 @@ import Risk
 
 struct RiskCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "risk", abstract: "Train, test and install the models that score fraud.",
+        commandName: "risk", abstract: "Train, test and install fraud-scoring models.",
         discussion: """
             EXAMPLE:
               sunny risk generate > payments.csv
@@ -37,12 +37,12 @@ func withTrainer<Value>(at place: String? = nil, _ body: (Trainer) throws -> Val
         case .tooFewExamples(let frauds, let goods):
             CommandFailure(
                 .badConfiguration,
-                "the days of training have \(frauds) frauds and \(goods) good payments, "
-                    + "and need \(Example.classCountMin) of each", at: place,
+                "the training period has \(frauds) frauds and \(goods) good payments, "
+                    + "and needs \(Example.classCountMin) of each", at: place,
                 remedy: "use more payments, or more days: --train")
         case .library(let reason):
             CommandFailure(
-                .failed, "libxgboost failed: \(reason)", remedy: "is there enough memory?")
+                .failed, "libxgboost failed: \(reason)", remedy: "check that enough memory is free")
         case .unfaithful:
             CommandFailure(
                 .failed, "the trees of this libxgboost cannot be scored exactly",

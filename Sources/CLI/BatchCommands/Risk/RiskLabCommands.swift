@@ -7,7 +7,7 @@ import Glibc
 import Primitives
 
 struct GeneratorOption: ParsableArguments {
-    @Option(help: "The same seed gives the same payments.")
+    @Option(help: "The random seed. The same seed gives the same payments.")
     var seed: UInt64 = 1
 
     @Option(help: "The number of cardholders; each pays about twice a day.")
@@ -22,12 +22,13 @@ struct GeneratorOption: ParsableArguments {
 
 struct RiskGenerateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "generate", abstract: "Print transactions with known fraud as CSV.",
+        commandName: "generate", abstract: "Print synthetic transactions with fraud labels as CSV.",
         discussion: """
             EXAMPLE:
               sunny risk generate --seed 7 --period 90d > payments.csv
 
-            The fraud is of stolen cards, compromised terminals, card testing, rings and robots.
+            The fraud includes stolen cards, compromised terminals, card testing, fraud rings and \
+            bots.
             """)
 
     @OptionGroup var world: GeneratorOption
@@ -51,7 +52,7 @@ struct RiskGenerateCommand: ParsableCommand {
                 guard errno != EPIPE else { return }
                 throw CommandFailure(
                     .unavailable, "cannot write: \(String(cString: strerror(errno)))",
-                    remedy: "is there room on the disk?")
+                    remedy: "check the free disk space")
             }
             text = ""
         }
@@ -65,7 +66,7 @@ struct RiskGoalsCommand: ParsableCommand {
             EXAMPLE:
               sunny risk goals
 
-            Takes about a minute. Figures of quality depend on the generator: compare them with \
+            Takes about a minute. The accuracy figures depend on the generator: compare them with \
             each other, and use sunny risk replay for other data.
             """)
 

@@ -9,21 +9,21 @@ import Risk
 
 struct RiskLearnCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "learn", abstract: "Judge the challenger, and train the next one.",
+        commandName: "learn", abstract: "Evaluate the challenger model, and train the next one.",
         discussion: """
             EXAMPLE:
               sunny risk learn --every 1h --admin 127.0.0.1:8081 --operator ./ops/learner
               sunny risk learn --mode test --maturity 0s --dir /tmp/shop
 
             Reads past decisions with their disputes, refunds and reviews from the node. Promotes \
-            a challenger that was better in the shadow, and dismisses one that was not; then \
-            trains, signs and installs the next. Each change is in the audit log.
+            a challenger that was better than the champion in shadow mode, and dismisses one that \
+            was not. Then trains, signs and installs the next. Each change is in the audit log.
             """)
 
     @Option(help: "Repeat after this pause, such as 1h, until Ctrl-C. [default: one round]")
     var every: DurationArgument?
 
-    @Option(help: "The age at which a payment without a report counts as good.")
+    @Option(help: "The age at which a payment without a fraud report counts as legitimate.")
     var maturity = DurationArgument.days(30)
 
     @Option(help: "The period of mature payments to learn from.")
@@ -69,7 +69,8 @@ struct RiskLearnCommand: ParsableCommand {
     func run() throws {
         guard let folder = OperatorFolder.find(named: node.operatorFolder, demo: node.dir) else {
             throw CommandFailure(
-                .badConfiguration, "learning signs its models", remedy: OperatorFolder.remedy)
+                .badConfiguration, "an operator's certificate is needed to sign the models",
+                remedy: OperatorFolder.remedy)
         }
         _ = try folder.name()
         try withTrainer { trainer in
@@ -91,7 +92,8 @@ struct RiskLearnCommand: ParsableCommand {
         let page = try node.riskPage()
         guard page.silentShards.isEmpty else {
             throw CommandFailure(
-                .tryAgain, "a shard does not answer now", remedy: "sunny cluster status")
+                .tryAgain, "a shard does not answer now",
+                remedy: "check the nodes: sunny cluster status")
         }
         var (examples, tallies) = try evidence(page).examples()
         let unit = Example.keepCommonUnit(of: &examples)
@@ -175,7 +177,7 @@ struct RiskLearnCommand: ParsableCommand {
         guard unreadableCount == 0 else {
             throw CommandFailure(
                 .unavailable, "\(unreadableCount) decisions cannot be read", at: "\(address)",
-                remedy: "use the sunny that runs the node")
+                remedy: "use the same release of sunny as the node")
         }
         return evidence
     }

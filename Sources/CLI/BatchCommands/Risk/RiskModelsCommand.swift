@@ -7,7 +7,7 @@ import Risk
 
 struct RiskModelsCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "models", abstract: "List the champion, its challenger and its predecessor.",
+        commandName: "models", abstract: "List the champion, challenger and previous models.",
         discussion: """
             EXAMPLE:
               sunny risk models --dir /tmp/shop
@@ -54,13 +54,14 @@ struct RiskInstallCommand: ParsableCommand {
             EXAMPLE:
               sunny risk install fraud.model --dir /tmp/shop
 
-            The challenger scores in the shadow; sunny risk learn promotes it when it is better.
+            The challenger scores payments in shadow mode. sunny risk learn promotes it when it is \
+            better than the champion.
             """)
 
     @Argument(help: "The model file.", completion: .file())
     var file: String
 
-    @Flag(help: "Let it decide at once, without the shadow.")
+    @Flag(help: "Make the model the champion at once, and skip shadow mode.")
     var champion = false
 
     @OptionGroup var node: AdminOption
@@ -80,16 +81,17 @@ struct RiskInstallCommand: ParsableCommand {
 
 struct RiskRollbackCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rollback", abstract: "Replace the champion by its predecessor.",
+        commandName: "rollback", abstract: "Roll back the champion to the previous model.",
         discussion: """
             EXAMPLE:
               sunny risk rollback --dir /tmp/shop
 
-            Without a predecessor, rules alone decide from then on. The challenger is dismissed.
+            If there is no previous model, only the fraud rules decide. The challenger is \
+            dismissed.
             """)
 
     @Argument(
-        help: "The champion's id, which makes the command safe to repeat. [default: the newest]")
+        help: "The champion's id. With it, the command is safe to repeat. [default: the newest]")
     var model: String?
 
     @OptionGroup var node: AdminOption
@@ -130,7 +132,9 @@ extension AdminOption {
     func riskPage() throws(CommandFailure) -> RiskPage {
         let found: RiskPage = try page("risk")
         guard found.isSupported else {
-            throw CommandFailure(.tryAgain, RiskPage.tooOld, remedy: "sunny cluster version")
+            throw CommandFailure(
+                .tryAgain, RiskPage.tooOld,
+                remedy: "upgrade all nodes, and see sunny cluster version")
         }
         return found
     }
@@ -139,7 +143,7 @@ extension AdminOption {
         try change(
             .install, ModelInput(model: "\(model.id)", as: asChampion ? "champion" : "challenger"),
             body: Hexadecimal.text(model.bytes),
-            remedy: "sunny risk models shows each shard; sunny risk sign signs a file anew"
+            remedy: "sunny risk models shows each shard; sunny risk sign signs a file again"
         ).line
     }
 

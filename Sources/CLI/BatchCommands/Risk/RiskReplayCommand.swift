@@ -7,7 +7,7 @@ import Primitives
 
 struct RiskReplayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "replay", abstract: "Measure features and training on labelled transactions.",
+        commandName: "replay", abstract: "Backtest fraud scoring on labelled transactions.",
         discussion: """
             EXAMPLE:
               sunny risk replay payments.csv
@@ -16,8 +16,9 @@ struct RiskReplayCommand: ParsableCommand {
             The columns are TRANSACTION_ID, TX_DATETIME, CUSTOMER_ID, TERMINAL_ID, TX_AMOUNT and \
             TX_FRAUD. Each fold trains on a week, waits a week for labels, and is tested on the \
             next, without the cards that are known to be compromised by then. Prints AUC, average \
-            precision, and the precision of the 100 highest cards a day; and the share of all \
-            payments that reports of fraud block at their merchant, or challenge at another.
+            precision, and the precision among each day's 100 riskiest cards. Also prints the \
+            share of payments that a fraud report blocks at the same merchant, or challenges at \
+            another.
             """)
 
     @OptionGroup var input: TransactionFileOption
@@ -25,7 +26,7 @@ struct RiskReplayCommand: ParsableCommand {
     @Option(help: "The first day of training. [default: the last fold ends with the file]")
     var from: String?
 
-    @Option(help: "The number of folds, as far as they fit.")
+    @Option(help: "The maximum number of folds (rounds of training and testing).")
     var folds = 4
 
     @Option(help: "The length of each training period.")
@@ -149,7 +150,7 @@ struct RiskReplayCommand: ParsableCommand {
                 + (from.map { " from \($0)" } ?? "")
                 + ", and the file has \(TransactionFile.text(ofDay: first)) to "
                 + TransactionFile.text(ofDay: last), at: input.path,
-            remedy: "choose others: --from, --train, --delay, --test")
+            remedy: "change --from, --train, --delay or --test")
     }
 
     private func summary(
@@ -159,7 +160,7 @@ struct RiskReplayCommand: ParsableCommand {
         guard let first = results.first else {
             throw CommandFailure(
                 .badConfiguration, "the days of the tests lack frauds, or good payments",
-                at: input.path, remedy: "choose others: --from, --test")
+                at: input.path, remedy: "change --from or --test")
         }
         let reports = ReportTally(sumOf: results.map(\.reports))
         let isCold = first.start < file.days.lowerBound + Int64(plan.delayDays)

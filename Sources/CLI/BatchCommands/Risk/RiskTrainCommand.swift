@@ -16,8 +16,8 @@ struct RiskTrainCommand: ParsableCommand {
             EXAMPLE:
               sunny risk train payments.csv --into fraud.model --operator ./ops/ada
 
-            The columns are those of sunny risk replay. The model compares amounts in the \
-            file's currency only, and scores other payments without their amount.
+            The file has the same columns as for sunny risk replay. The model compares amounts in \
+            the file's currency only, and scores other payments without their amount.
             """)
 
     @OptionGroup var input: TransactionFileOption

@@ -36,19 +36,19 @@ struct TransactionFileOption: ParsableArguments {
         completion: .file())
     var path: String
 
-    @Option(help: "The order in dates such as 01/02/2026, where the file does not show it.")
+    @Option(help: "The order of day and month in ambiguous dates such as 01/02/2026.")
     var dates: DialectArgument<CSVDialect.DateOrder>?
 
-    @Option(help: "The decimal mark in amounts such as 1,234, where the file does not show it.")
+    @Option(help: "The decimal mark in ambiguous amounts such as 1,234.")
     var decimal: DialectArgument<CSVDialect.DecimalMark>?
 
     @Option(help: "The currency of the amounts, such as inr.")
     var currency = CurrencyArgument(argument: "usd")!
 
-    @Option(help: "The time until a fraud is reported.")
+    @Option(help: "The delay between a fraudulent payment and its report.")
     var delay = DurationArgument.days(7)
 
-    @Option(help: "The number of cards whose history is kept. [default: a node's 65536]")
+    @Option(help: "The number of cards whose history is kept. [default: 65536, as on a node]")
     var cardHistories: Int?
 
     func validate() throws {
@@ -96,7 +96,7 @@ struct TransactionFile {
 
         private var unreadable: CommandFailure {
             CommandFailure(
-                .unavailable, "cannot read it: \(String(cString: strerror(errno)))", at: path,
+                .unavailable, "cannot read the file: \(String(cString: strerror(errno)))", at: path,
                 remedy: "name a CSV file; sunny risk generate makes one")
         }
 

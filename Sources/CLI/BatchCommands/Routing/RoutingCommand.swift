@@ -5,7 +5,8 @@ import Settings
 
 struct RoutingCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "routing", abstract: "Show how acquirers are chosen, and judge a policy.",
+        commandName: "routing",
+        abstract: "Show how payments are routed, and evaluate routing policies.",
         discussion: """
             EXAMPLE:
               sunny routing status --dir /tmp/shop
@@ -24,7 +25,8 @@ struct RoutingStatusCommand: WatchableCommand {
             EXAMPLE:
               sunny routing status --dir /tmp/shop
 
-            Each node learns from the attempts of the shards that it leads, since its start.
+            Each node learns approval rates from the attempts of the shards that it leads. The \
+            rates survive a restart and a change of leader.
             """)
 
     @OptionGroup var node: AdminOption

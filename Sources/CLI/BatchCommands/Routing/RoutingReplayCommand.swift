@@ -10,24 +10,24 @@ import Settings
 
 struct RoutingReplayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "replay", abstract: "Judge policies by past payments.",
+        commandName: "replay", abstract: "Backtest routing policies on past payments.",
         discussion: """
             EXAMPLE:
               sunny routing replay --dir /tmp/shop
               sunny routing replay policy.yaml --period 72h --admin 127.0.0.1:8081
 
-            Shows what each policy that decided has achieved, and estimates what those in the \
-            shadow, and that of the file, would have. It reads the shards of the node that is \
-            asked, and changes nothing.
+            Shows the results of each policy that routed payments. Estimates the results of the \
+            shadow policies, and of the policy in the file. Reads the shards of the node that you \
+            connect to, and changes nothing.
             """)
 
-    @Argument(help: "A file with a part `routing`.", completion: .file())
+    @Argument(help: "A YAML file with a `routing` section.", completion: .file())
     var file: String?
 
-    @Option(help: "The period that counts, up to the newest attempt.")
+    @Option(help: "The period to replay, ending at the newest attempt.")
     var period = DurationArgument.hours(24)
 
-    @Option(help: "The mode. [default: live, if it has any attempts]")
+    @Option(help: "Replay test or live payments. [default: live, if it has any attempts]")
     var mode: ModeArgument?
 
     @OptionGroup var node: AdminOption
@@ -126,7 +126,8 @@ struct RoutingReplayCommand: ParsableCommand {
         guard status == 200 else {
             throw CommandFailure(
                 .unavailable, "the node does not list its attempts", at: "\(address)",
-                remedy: "does a majority of the nodes run this release? sunny cluster status")
+                remedy: "check that a majority of the nodes runs this release: sunny cluster status"
+            )
         }
         keepNewest()
         let newest = found.last?.at ?? 0

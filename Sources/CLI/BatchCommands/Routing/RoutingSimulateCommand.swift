@@ -6,29 +6,37 @@ import Routing
 
 struct RoutingSimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "simulate", abstract: "Measure the router among drifting acquirers.",
+        commandName: "simulate",
+        abstract: "Simulate routing while acquirers' approval rates drift.",
         discussion: """
             EXAMPLE:
               sunny routing simulate --worlds 3 --period 30min
 
-            Each seeded world has three acquirers whose approval rates differ by brand and \
-            country, and drift. Later the best one breaks, and recovers. The router has the \
-            default policy, without fallbacks. Differences are in points of approval rate.
+            Each world is one simulation with its own seed. It has three acquirers whose approval \
+            rates differ by brand and country, and drift. Later the best one breaks, and recovers. \
+            The router has the default policy, without fallbacks. Differences are in percentage \
+            points of approval rate.
             """)
 
     @Option(help: "The first world's seed.")
     var seed: UInt32 = 1
 
-    @Option(help: "How many worlds, 1 to 1000.")
+    @Option(help: "The number of worlds, 1 to 1000.")
     var worlds = 10
 
-    @Option(help: "The simulated time of each, 6min to 24h.")
+    @Option(help: "The simulated time of each world, 6min to 24h.")
     var period = DurationArgument.hours(2)
 
     @Option(help: "Payments a second, 1 to 1000.")
     var rate = 50
 
-    @Option(help: "The points by which acquirers differ in each of four ways, 0 to 5.")
+    @Option(
+        help:
+            """
+            The spread of approval rates in percentage points, 0 to 5. It applies to each of \
+            acquirer, brand, country and drift.
+            """
+    )
     var spread = 3
 
     @OptionGroup var output: OutputOption
@@ -104,7 +112,7 @@ struct RoutingSimulateCommand: ParsableCommand {
         }
         for world in report.worlds { add("\(world.seed)", [world]) }
         add("mean", report.worlds)
-        return table.text + "\n\(report.nanosecondsPerPayment) ns a payment: deciding, learning, "
-            + "and the world itself"
+        return table.text + "\n\(report.nanosecondsPerPayment) ns a payment: routing, learning, "
+            + "and the simulation itself"
     }
 }

@@ -11,7 +11,8 @@ import Treasury
 
 struct SettlementInspectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "inspect", abstract: "Show how a file of an acquirer or a bank would be read.",
+        commandName: "inspect",
+        abstract: "Show how Sunny would read a settlement file or bank statement.",
         discussion: """
             EXAMPLE:
               sunny settlement inspect batch_411.csv --mapping adyen.yaml
@@ -25,16 +26,20 @@ struct SettlementInspectCommand: ParsableCommand {
     @Argument(help: "The file; - for standard input.", completion: .file())
     var file: String
 
-    @Option(help: "A file with the keys of links[].settlement.", completion: .file())
+    @Option(
+        help: "A YAML mapping for the CSV, with the keys of links[].settlement.",
+        completion: .file())
     var mapping: String?
 
-    @Option(help: "A node's configuration, which has the link or the bank.", completion: .file())
+    @Option(
+        help: "The node's configuration file that defines the link or the bank.",
+        completion: .file())
     var config: String?
 
     @Option(help: "The link or the bank of --config. [default: the one whose folder has the file]")
     var source: String?
 
-    @Option(help: "How many lines to show. All are checked.")
+    @Option(help: "The number of lines to show. All lines are checked.")
     var limit: UInt32 = 20
 
     @OptionGroup var output: OutputOption
@@ -68,7 +73,7 @@ struct SettlementInspectCommand: ParsableCommand {
         if let pattern = mapping ?? given?.mapping, file != "-",
             !pattern.reads(fileNamed: String(file.split(separator: "/").last ?? ""))
         {
-            Console.complain("sunny: warning: its name does not fit `files`, so nodes pass over it")
+            Console.complain("sunny: warning: its name does not fit `files`, so nodes ignore it")
         }
         guard report.finish() else { throw ExitCode(ExitStatus.failed.rawValue) }
     }
@@ -133,8 +138,8 @@ struct FileInput {
 
     private var failure: CommandFailure {
         CommandFailure(
-            .unavailable, "cannot read it: \(String(cString: strerror(errno)))", at: path,
-            remedy: "name a file that you may read")
+            .unavailable, "cannot read the file: \(String(cString: strerror(errno)))", at: path,
+            remedy: "name a readable file")
     }
 
     /// The beginning, with room for a preamble. `next` returns it again.

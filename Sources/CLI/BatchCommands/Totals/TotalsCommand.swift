@@ -7,13 +7,15 @@ import Payments
 
 struct TotalsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "totals", abstract: "Add up jurisdictions without showing the figures of any.",
+        commandName: "totals",
+        abstract: "Sum figures across jurisdictions without revealing any one's figures.",
         discussion: """
             EXAMPLE:
               sunny totals ceremony /media/ceremony --jurisdictions eu us br --currency eur
 
-            After one ceremony, for each period: every jurisdiction contributes its encrypted \
-            counters, any node adds them, two of three holders give a part, and those open the sum.
+            Run the key ceremony once. Then, for each period, every jurisdiction contributes its \
+            encrypted counters, and any node adds them. Two of the three key holders each make a \
+            partial decryption (a part). Two parts decrypt the sum.
             """,
         subcommands: [
             TotalsCeremonyCommand.self, TotalsContributeCommand.self, TotalsAddCommand.self,
@@ -48,28 +50,36 @@ extension TotalsPeriod.Length: ExpressibleByArgument {}
 
 struct TotalsCeremonyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ceremony", abstract: "Make a key, and deal it to three holders.",
+        commandName: "ceremony", abstract: "Generate a key, and split it among three key holders.",
         discussion: """
             EXAMPLE:
               sunny totals ceremony /media/ceremony --jurisdictions eu us br --currency eur
 
             Writes the public key.json, and a folder for each holder and each jurisdiction. Run it \
-            on a machine without a network: the whole key is in its memory meanwhile.
+            on a machine without a network: the whole key is in memory while the command runs.
             """)
 
     @Argument(help: "An empty or new folder for the files.", completion: .directory)
     var folder: String
 
-    @Option(parsing: .upToNextOption, help: "The contributors of every total: two or more.")
+    @Option(
+        parsing: .upToNextOption,
+        help: "The jurisdictions that contribute to every total: two or more.")
     var jurisdictions: [String]
 
-    @Option(help: "The currency of the totals, to which others are converted.")
+    @Option(help: "The currency of the totals, into which other currencies are converted.")
     var currency: String
 
-    @Option(help: "The length of every period, at UTC.")
+    @Option(help: "The length of every period, in UTC.")
     var period = TotalsPeriod.Length.month
 
-    @Option(help: "A period opens only if two jurisdictions have so many charges in it.")
+    @Option(
+        help:
+            """
+            The number of charges that two jurisdictions each need in a period before its total \
+            can be decrypted.
+            """
+    )
     var chargesMin: Int64 = 100
 
     @OptionGroup var output: OutputOption
@@ -148,12 +158,12 @@ private struct SumReport: Encodable {
 
 struct TotalsAddCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Have any node add the encrypted contributions.",
+        commandName: "add", abstract: "Add up the encrypted contributions at any node.",
         discussion: """
             EXAMPLE:
               sunny totals add eu.json us.json br.json --key key.json --into sum.json
 
-            The node learns no figure, and names the sum in the audit log.
+            The node cannot read the figures. It records the sum's id in the audit log.
             """)
 
     @Argument(help: "The contribution of each jurisdiction.", completion: .file())
@@ -190,12 +200,14 @@ struct TotalsAddCommand: ParsableCommand {
 
 struct TotalsPartCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "part", abstract: "As a holder, check a sum and give a part of its opening.",
+        commandName: "part",
+        abstract: "Check a sum, and write one key holder's partial decryption.",
         discussion: """
             EXAMPLE:
               sunny totals part sum.json --folder holder-1 --into part-1.json
 
-            Needs no node. The folder remembers the period, and gives no part of another sum of it.
+            Needs no node. The holder's folder records the period, and the command then refuses \
+            any other sum for that period.
             """)
 
     @Argument(help: "The encrypted sum.", completion: .file())
@@ -204,7 +216,7 @@ struct TotalsPartCommand: ParsableCommand {
     @Option(help: "The holder's folder from the ceremony.", completion: .directory)
     var folder: String
 
-    @Option(help: "The file for the part.", completion: .file())
+    @Option(help: "The file for the partial decryption.", completion: .file())
     var into: String
 
     @OptionGroup var output: OutputOption
@@ -228,13 +240,13 @@ struct TotalsPartCommand: ParsableCommand {
 
 struct TotalsOpenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "open", abstract: "Show a total, from the parts of two holders.",
+        commandName: "open", abstract: "Decrypt a total with the parts of two key holders.",
         discussion: """
             EXAMPLE:
               sunny totals open sum.json part-1.json part-3.json --key key.json
 
-            Needs no node and no secret. A wrong part is named and left out. Amounts are in minor \
-            units.
+            Needs no node and no secret. An invalid part is reported and ignored. Amounts are in \
+            minor units.
             """)
 
     @Argument(help: "The encrypted sum.", completion: .file())

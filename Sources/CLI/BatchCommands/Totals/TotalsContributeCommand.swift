@@ -17,7 +17,7 @@ struct TotalsContributeCommand: ParsableCommand {
             once: a second call gives the same file.
             """)
 
-    @Argument(help: "A month such as 2026-11, or a day, as the ceremony has set.")
+    @Argument(help: "A month such as 2026-11, or a day if the ceremony chose daily periods.")
     var period: String
 
     @OptionGroup var modeOption: ModeOption
@@ -76,7 +76,7 @@ struct TotalsContributeCommand: ParsableCommand {
         guard page.jurisdiction == jurisdiction else {
             throw CommandFailure(
                 .usage,
-                "this node is in \(page.jurisdiction), and the folder is of \(jurisdiction)",
+                "this node is in \(page.jurisdiction), and the folder belongs to \(jurisdiction)",
                 at: folder, remedy: "run the command at a node in \(jurisdiction)")
         }
         guard page.now >= end.start.seconds + Self.marginSeconds else {

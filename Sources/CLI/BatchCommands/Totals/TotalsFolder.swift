@@ -71,7 +71,7 @@ enum TotalsFile {
         let text = JSON.text(value) + "\n"
         guard !Files.exists(path) || Files.read(path) == Array(text.utf8) else {
             throw CommandFailure(
-                .usage, "it is there already, and nothing is overwritten", at: path,
+                .usage, "the file is there already, and nothing is overwritten", at: path,
                 remedy: "name another file")
         }
         try Files.write(text, to: path)

@@ -16,8 +16,8 @@ package struct BenchCommand: ParsableCommand {
               sunny bench payments
 
             The journal and the cluster are measured beside a bare write and fdatasync in the same \
-            run: the ratio says more than the figure. Payments run against a demo of their own in \
-            DIR. Where etcd is on PATH, it gets a load of the same shape.
+            run. Compare the ratios rather than the absolute figures. Payments run against a \
+            separate demo in DIR. If etcd is on PATH, it is measured under a similar load.
             """,
         subcommands: [
             PaymentsBenchCommand.self, LakeBenchCommand.self, BenchMemberCommand.self,
@@ -26,19 +26,19 @@ package struct BenchCommand: ParsableCommand {
 
     @OptionGroup var place: BenchFolderOption
 
-    @Option(help: "Payments of each load.")
+    @Option(help: "The number of payments in each load test.")
     var payments = 2000
 
-    @Flag(help: "Engine, codec, consensus and links only: nothing is written.")
+    @Flag(help: "Measure only the engine, codec, consensus and peer connections. Writes no files.")
     var memoryOnly = false
 
-    @Flag(help: "The codec only, each row with the message that it encodes, for a comparison.")
+    @Flag(help: "Measure only the ISO 8583 codec, and print each message for comparison.")
     var codecOnly = false
 
-    @Flag(help: "The cluster of three processes only, and etcd.")
+    @Flag(help: "Measure only a cluster of three processes, and etcd.")
     var clusterOnly = false
 
-    @Flag(help: "The vault only: cards, and payments with each kind of vault.")
+    @Flag(help: "Measure only card encryption, and payments with each kind of vault.")
     var vaultOnly = false
 
     package init() {}

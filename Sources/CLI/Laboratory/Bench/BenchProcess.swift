@@ -148,7 +148,8 @@ final class BenchProcess: Sendable {
 
     private static func failure(_ program: String, _ code: Int32) -> CommandFailure {
         CommandFailure(
-            .unavailable, "it cannot be started: \(String(cString: strerror(code)))", at: program,
-            remedy: "look at the limits of this user (ulimit -a)")
+            .unavailable, "the program cannot be started: \(String(cString: strerror(code)))",
+            at: program,
+            remedy: "check this user's resource limits (ulimit -a)")
     }
 }

@@ -9,12 +9,12 @@ import Settings
 
 struct LakeBenchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lake", abstract: "Fill a new lake with invented payments, and measure that.",
+        commandName: "lake", abstract: "Measure writing synthetic payments to a new data lake.",
         discussion: """
             EXAMPLE:
               sunny bench lake --into /tmp/lake --jurisdiction eu --count 1000000
 
-            The files are written, joined and removed as an exporter would over those days.
+            The files are written, compacted and removed as an exporter would over those days.
             """)
 
     @Option(help: "A folder, or s3://BUCKET/PREFIX.", completion: .directory)
@@ -26,13 +26,13 @@ struct LakeBenchCommand: ParsableCommand {
     @Option(help: "The number of payments.")
     var count = 1_000_000
 
-    @Option(help: "The period over which they are spread, up to now.")
+    @Option(help: "The period that the payments cover, ending now.")
     var period = DurationArgument.days(365)
 
-    @Option(help: "The payments of one commit.")
+    @Option(help: "The number of payments in each commit.")
     var batch = 10_000
 
-    @Option(help: "A merchant that has a share of them; may be repeated.")
+    @Option(help: "A merchant that gets a share of the payments; may be repeated.")
     var merchant: [String] = []
 
     @Option(help: "The mode of the payments.")
@@ -80,6 +80,6 @@ struct LakeBenchCommand: ParsableCommand {
                 "nanoseconds_per_payment": nanoseconds,
             ],
             "\(count) payments in \(files.count) files; each took \(bytes) bytes "
-                + "and \(nanoseconds) ns of CPU, its invention included")
+                + "and \(nanoseconds) ns of CPU, including its generation")
     }
 }

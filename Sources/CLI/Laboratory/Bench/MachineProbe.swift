@@ -70,7 +70,7 @@ struct MachineProbe {
     func roundTrip(byteCount: Int) throws -> Times {
         guard let (client, server) = LocalSocket.pair() else {
             throw CommandFailure(
-                .unavailable, "the loopback takes no connection",
+                .unavailable, "cannot connect over the loopback interface",
                 remedy: "look at 'ip link show lo'")
         }
         let answerByteCount = 64

@@ -14,8 +14,8 @@ package struct ChaosCommand: ParsableCommand {
               sunny chaos run leader-killed
               sunny chaos run --all --junit chaos.xml
 
-            A scenario says what breaks, when, and what has to hold. Chaos/README.md teaches how \
-            to write one.
+            A scenario lists faults, their times, and the invariants (promises) that must hold. \
+            Chaos/README.md explains how to write one.
             """,
         subcommands: [
             ChaosListCommand.self, ChaosExplainCommand.self, ChaosRunCommand.self,
@@ -28,15 +28,15 @@ package struct ChaosCommand: ParsableCommand {
 
 struct ChaosListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the scenarios, or the faults that they can name.")
+        commandName: "list", abstract: "List the scenarios, or the faults that they can inject.")
 
     @Flag(help: "List the faults instead.")
     var faults = false
 
-    @Flag(help: "List the faults that a shop can order for a request of test mode.")
+    @Flag(help: "List the faults that a shop can inject into a test-mode request.")
     var shop = false
 
-    @Flag(help: "List what the faults of Jepsen, Toxiproxy, Chaos Mesh and VOPR are here.")
+    @Flag(help: "List Sunny's equivalents of the faults of Jepsen, Toxiproxy, Chaos Mesh and VOPR.")
     var map = false
 
     @OptionGroup var scenarios: ScenarioOption
@@ -77,7 +77,7 @@ struct ChaosListCommand: ParsableCommand {
 
 struct ChaosExplainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Check a scenario, and say it in words.")
+        commandName: "explain", abstract: "Validate a scenario, and describe it in plain words.")
 
     @Argument(help: "A scenario's name, or its file.")
     var scenario: String

@@ -73,7 +73,7 @@ struct ChaosPlayer: Sendable {
         let other = ChaosBackend.allCases.first { scenario.obstacle(on: $0) == nil }
         throw CommandFailure(
             .usage, reason, at: scenario.name + (line.map { ", line \($0)" } ?? ""),
-            remedy: other.map { "take another back-end: --backend \($0.rawValue)" }
+            remedy: other.map { "use another back-end: --backend \($0.rawValue)" }
                 ?? "no back-end has all of its faults: split it in two")
     }
 
@@ -82,7 +82,7 @@ struct ChaosPlayer: Sendable {
             guard geteuid() == 0 else {
                 throw CommandFailure(
                     .unavailable, "the back-end host needs root, for its network namespaces",
-                    remedy: "run it with sudo, or take --backend proxy")
+                    remedy: "run it with sudo, or use --backend proxy")
             }
             // Fails with the means that this machine lacks.
             _ = try NetworkNamespace(host: ChaosMachine.harnessHost)
@@ -94,7 +94,8 @@ struct ChaosPlayer: Sendable {
         Thread.detachNewThread {
             _ = signals.next()
             Self.isInterrupted.store(true, ordering: .relaxed)
-            Console.progress("ending all faults, and checking the money (once more to end at once)")
+            Console.progress(
+                "ending all faults, and checking the money (press Ctrl-C again to exit at once)")
             endProcess(Signals.status(of: signals.next()))
         }
     }

@@ -7,19 +7,19 @@ import Primitives
 
 struct ChaosPreviewCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "preview", abstract: "Show which machines a scenario would meet, and when.",
+        commandName: "preview", abstract: "Show which machines a scenario would affect, and when.",
         discussion: """
             EXAMPLE:
               sunny chaos preview leader-killed --seed 7
 
-            Nothing is started. What leads at a moment is known only then: here node1 leads \
-            everything, and steps that wait for a condition are left out.
+            Nothing is started. Leaders are known only at run time, so the preview assumes that \
+            node1 leads every group. It omits steps that wait for a condition.
             """)
 
     @Argument(help: "A scenario's name, or its file.")
     var scenario: String
 
-    @Option(help: "Chance, in place of the scenario's own seed.")
+    @Option(help: "The random seed. It overrides the scenario's own seed.")
     var seed: UInt64?
 
     @OptionGroup var scenarios: ScenarioOption
@@ -70,14 +70,14 @@ struct ChaosPreviewCommand: ParsableCommand {
 
 struct ChaosAbortCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "abort", abstract: "End every fault of the scenarios that run here.",
+        commandName: "abort", abstract: "End all faults of the scenarios running on this machine.",
         discussion: """
             EXAMPLE:
               sunny chaos abort
 
-            Of scenarios with real processes that this user has started. All faults end within a \
-            second; each run then checks the money, and says that it was aborted. Ctrl-C in its \
-            terminal does the same.
+            Applies to the scenarios with real processes that this user has started. All faults \
+            end within a second; each run then checks the money, and says that it was aborted. \
+            Ctrl-C in its terminal does the same.
             """)
 
     @OptionGroup var output: OutputOption
@@ -87,7 +87,7 @@ struct ChaosAbortCommand: ParsableCommand {
         guard !harnesses.isEmpty else {
             throw CommandFailure(
                 .usage, "no scenario runs here",
-                remedy: "simulated ones end with Ctrl-C, and touch nothing")
+                remedy: "to stop a simulated scenario, press Ctrl-C in its terminal")
         }
         for harness in harnesses { kill(harness, SIGINT) }
         output.tell(["aborted": harnesses.count], "asked \(harnesses.count) to end all faults")

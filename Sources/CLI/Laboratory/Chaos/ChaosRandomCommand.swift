@@ -8,22 +8,23 @@ import Simulator
 
 struct ChaosRandomCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "random", abstract: "Play scenarios that are drawn at random.",
+        commandName: "random", abstract: "Run randomly generated scenarios.",
         discussion: """
             EXAMPLE:
               sunny chaos random --seeds 1..1000
               sunny chaos random --seed 42 --print >Chaos/mine.yaml
 
-            A seed draws a topology, a load and faults, which are played in virtual time. Then \
-            everything is mended and has to settle. Exit code 1 when a promise was broken.
+            Each seed generates a topology, a load and faults, which run in virtual time. Then all \
+            faults end, and the cluster has to recover. Exit code 1 when an invariant (promise) \
+            was violated.
             """)
 
     @OptionGroup var seeds: SeedRange
 
-    @Flag(name: .customLong("print"), help: "Print the scenario of a seed, and do not play it.")
+    @Flag(name: .customLong("print"), help: "Print the scenario of a seed, and do not run it.")
     var prints = false
 
-    @Option(help: "How many processes play at the same time.")
+    @Option(help: "The number of parallel processes.")
     var jobs = 2
 
     @OptionGroup var output: OutputOption

@@ -6,10 +6,10 @@ import ConfigText
 
 /// Where reports go.
 struct ChaosReportOption: ParsableArguments {
-    @Option(help: "Write a page for people to this file.", completion: .file(extensions: ["html"]))
+    @Option(help: "Write an HTML report to this file.", completion: .file(extensions: ["html"]))
     var page: String?
 
-    @Option(help: "Write JUnit's XML to this file.", completion: .file(extensions: ["xml"]))
+    @Option(help: "Write a JUnit XML report to this file.", completion: .file(extensions: ["xml"]))
     var junit: String?
 
     @Option(
@@ -44,7 +44,7 @@ struct ChaosReportOption: ParsableArguments {
 
 struct ChaosRunCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "run", abstract: "Play scenarios, and give a verdict on each.",
+        commandName: "run", abstract: "Run scenarios, and report whether each one passed.",
         discussion: """
             EXAMPLE:
               sunny chaos run leader-killed --page report.html
@@ -53,17 +53,17 @@ struct ChaosRunCommand: ParsableCommand {
               sudo sunny chaos run minority-partitioned --backend host
               sunny chaos run follower-killed --dir /tmp/shop --may-touch eu-1,us-1,ap-1
 
-            Exit code 0 when every promise was kept, 1 when one was broken, a fault had no effect \
-            or a figure was out of its bound.
+            Exit code 0 when every invariant (promise) held; 1 when one was violated, a fault had \
+            no effect, or a measurement exceeded its limit.
             """)
 
     @Argument(help: "Names of scenarios, or their files.")
     var names: [String] = []
 
-    @Flag(help: "Play all scenarios that the back-end can play.")
+    @Flag(help: "Run all scenarios that the back-end supports.")
     var all = false
 
-    @Option(help: "Chance, in place of the scenario's own seed.")
+    @Option(help: "The random seed. It overrides the scenario's own seed.")
     var seed: UInt64?
 
     @Option(
@@ -73,7 +73,7 @@ struct ChaosRunCommand: ParsableCommand {
             """)
     var backend: ChaosBackend?
 
-    @Option(help: "How many scenarios run at the same time. [default: 2 simulated ones, or 1]")
+    @Option(help: "The number of parallel scenarios. [default: 2 simulated ones, or 1]")
     var jobs: Int?
 
     @OptionGroup var running: ForeignClusterOption
@@ -83,7 +83,7 @@ struct ChaosRunCommand: ParsableCommand {
     @Flag(help: "Print a line for each second also without a terminal. With one scenario only.")
     var progress = false
     @Option(
-        help: "Another sunny, which nodes 1, 3, 5 and 7 run. Real processes only.",
+        help: "An older sunny executable for nodes 1, 3, 5 and 7. Real processes only.",
         completion: .file())
     var oldRelease: String?
     @Option(
@@ -132,7 +132,7 @@ struct ChaosRunCommand: ParsableCommand {
 
 struct ChaosReplayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "replay", abstract: "Play again what a JSON report tells of.",
+        commandName: "replay", abstract: "Run the scenarios of a JSON report again.",
         discussion: """
             EXAMPLE:
               sunny chaos run leader-killed --output json >report.json

@@ -10,32 +10,37 @@ import Glibc
 struct ChaosShopCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shop",
-        abstract: "Give a shop a bad day, and hold its books against the ledger.",
+        abstract:
+            "Inject faults into a shop's integration, and check its orders against the ledger.",
         discussion: """
             EXAMPLE:
               sunny chaos shop webhooks --dir /tmp/shop \\
                 --order './shop.py order' --check './shop.py orders' \\
                 --webhook http://127.0.0.1:3000/hooks
 
-            For each fault of the scenario --order is run once: it has your shop take one order, \
-            and finds the API's address in $SUNNY_API. After --pause, --check prints all \
-            orders as JSON: [{"order": "17", "payment": "pi_…", "state": "delivered"}, …]. \
-            Payments should have metadata[order].
+            Runs the --order command once for each fault of the scenario. That command has to \
+            place one order in your shop, using the API address in $SUNNY_API. After --pause, \
+            --check prints all orders as JSON: [{"order": "17", "payment": "pi_…", "state": \
+            "delivered"}, …]. Payments should have metadata[order].
 
             Scenarios: answers, webhooks, bank, bad-day (all of them), or the name of one fault, \
-            which sunny chaos list --shop explains. Exit code 1 when the books differ.
+            which sunny chaos list --shop explains. Exit code 1 when the orders differ from the \
+            ledger.
             """)
 
     @Argument(help: "A scenario, or a fault.")
     var scenario: String
 
-    @Option(help: "The command that has your shop take an order.")
+    @Option(help: "The command that places one order in your shop.")
     var order: String
 
     @Option(help: "The command that prints your shop's orders.")
     var check: String
 
-    @Option(help: "Where your shop takes events; its secret is in $SUNNY_WEBHOOK_SECRET then.")
+    @Option(
+        help:
+            "Your shop's webhook URL. The commands get its signing secret in $SUNNY_WEBHOOK_SECRET."
+    )
     var webhook: String?
 
     @Option(help: "The time from the last order to the check, in which late events arrive.")

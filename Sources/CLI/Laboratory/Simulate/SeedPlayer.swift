@@ -16,7 +16,7 @@ struct SeededWorld {
 struct SeedPlayer: ParsableArguments {
     @OptionGroup var seeds: SeedRange
 
-    @Flag(help: "Print every step. With one seed only.")
+    @Flag(help: "Print every step. Needs --seed.")
     var trace = false
 
     @OptionGroup var output: OutputOption

@@ -5,7 +5,7 @@ struct SeedRange: ParsableArguments {
     @Option(help: "A range of seeds, both ends included: 1..200.")
     var seeds: String?
 
-    @Option(help: "One seed.")
+    @Option(help: "Run only this random seed.")
     var seed: UInt64?
 
     func validate() throws {

@@ -12,10 +12,11 @@ package struct SimulateCommand: ParsableCommand {
               sunny simulate gateway --seed 42 --trace
               sunny simulate raft --seeds 1..1000
 
-            A seed gives one history, bit for bit: clients pay, capture and refund while processes \
-            are killed, disks lose what was not synced, links stall and the acquirer misbehaves. \
-            Then everything is mended, and what clients were told is held against the ledger and \
-            the acquirer's own journal. Exit code 0 when every promise was kept, 1 when one was not.
+            The same seed always gives the same run. Clients pay, capture and refund while \
+            processes are killed, disks lose what was not synced, links stall and the acquirer \
+            misbehaves. Then all faults end, and the clients' responses are checked against the \
+            ledger and the acquirer's own journal. Exit code 0 when every invariant (promise) \
+            held, 1 otherwise.
             """,
         subcommands: [
             SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateProcessorsCommand.self,

@@ -3,7 +3,7 @@ import Simulator
 
 struct SimulateDevicesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "devices", abstract: "Offline sales and their uploads under faults.",
+        commandName: "devices", abstract: "Simulate offline sales and their uploads under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate devices --seeds 1..100
@@ -11,8 +11,8 @@ struct SimulateDevicesCommand: ParsableCommand {
 
             Devices lose their network and upload batches at two nodes at once, while nodes die \
             and their merchant moves to a new shard. Each sale has to have one payment, which \
-            agrees with the acquirer's journal. Exit code 0 when every promise was kept, 1 when \
-            one was not.
+            agrees with the acquirer's journal. Exit code 0 when every invariant (promise) held, 1 \
+            otherwise.
             """)
 
     @OptionGroup var player: SeedPlayer

@@ -9,7 +9,7 @@ import Simulator
 
 struct SimulateGatewayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "gateway", abstract: "Nodes, one acquirer, clients and faults.",
+        commandName: "gateway", abstract: "Simulate nodes, an acquirer and clients under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate gateway --nodes 3 --seeds 1..200
@@ -17,34 +17,34 @@ struct SimulateGatewayCommand: ParsableCommand {
               sunny simulate gateway --nodes 3 --seed 42 --history history.ndjson
               sunny simulate gateway --seed 42 --faults seed-42.faults --trace
 
-            What clients saw has to be linearizable for every payment. Of the first seed that \
-            fails, the history is kept, and its faults, clients and payments are removed one after \
-            the other while the same check fails: what is left is a script that --faults plays.
+            The clients' history has to be linearizable for every payment. The command saves the \
+            history of the first seed that fails. It then removes faults, clients and payments for \
+            as long as the same check fails. The result is a minimal script for --faults.
             """)
 
     @OptionGroup
     var seeds: SeedRange
 
-    @Flag(help: "Print every step. With one seed only.")
+    @Flag(help: "Print every step. Needs --seed.")
     var trace = false
 
     @Flag(help: "Run each seed twice and compare the traces.")
     var twice = false
 
     @Flag(
-        help: "Count which faults met which phases of the cluster, so that an empty cell is seen.")
+        help: "Count the faults in each phase of the cluster, to show gaps in coverage.")
     var phases = false
 
-    @Option(help: "How many nodes the cluster has: 1, 3, 5, 7 or 9.")
+    @Option(help: "The number of nodes: 1, 3, 5, 7 or 9.")
     var nodes = 1
 
-    @Option(help: "How many edges stand between clients and nodes, with faults of their own.")
+    @Option(help: "The number of edge nodes between clients and cluster. Edges get faults too.")
     var edges = 0
 
     @Option(help: "The number of merchants' shards.")
     var shards = 2
 
-    @Option(help: "Payments of each of the four clients.")
+    @Option(help: "The number of payments by each of the four clients.")
     var payments = 20
 
     @Option(
@@ -54,11 +54,11 @@ struct SimulateGatewayCommand: ParsableCommand {
     var dialect: String?
 
     @Option(
-        help: "Play the faults and sizes of this script. One seed only.", completion: .file())
+        help: "Use the faults and sizes of this script. Needs --seed.", completion: .file())
     var faults: String?
 
     @Option(
-        help: "Write the clients' history to this file, one request a line. One seed only.",
+        help: "Write the clients' history to this file, one request a line. Needs --seed.",
         completion: .file())
     var history: String?
 

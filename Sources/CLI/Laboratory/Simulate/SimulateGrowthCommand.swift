@@ -3,15 +3,16 @@ import Simulator
 
 struct SimulateGrowthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "growth", abstract: "Splits of shards and replacements of nodes under faults.",
+        commandName: "growth",
+        abstract: "Simulate shard splits and node replacements under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate growth --seeds 1..100
               sunny simulate growth --case backup --seed 42 --trace
 
             The shards of six merchants split under payments, while leaders die at each step. \
-            Nothing may be lost or doubled, and the cluster has to become whole by itself. Exit \
-            code 0 when every promise was kept, 1 when one was not.
+            Nothing may be lost or doubled, and the cluster has to restore all replicas by itself. \
+            Exit code 0 when every invariant (promise) held, 1 otherwise.
             """)
 
     private static let names = GrowthCase.allCases.map(\.rawValue)

@@ -3,16 +3,17 @@ import Simulator
 
 struct SimulateMethodsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "methods", abstract: "Pix, debits, wallets and mobile money under faults.",
+        commandName: "methods",
+        abstract: "Simulate Pix, debits, wallets and mobile money under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate methods --seeds 1..100
               sunny simulate methods --seed 42 --trace
 
             Payers pay in time, late, twice, a wrong amount or never, while leaders die and \
-            notifications are lost. By the journals of processors and banks, all that was paid has \
-            to be the merchant's, or to go back once. Exit code 0 when every promise was kept, 1 \
-            when one was not.
+            notifications are lost. Every payment in the journals of processors and banks has to \
+            be credited to the merchant, or returned exactly once. Exit code 0 when every \
+            invariant (promise) held, 1 otherwise.
             """)
 
     @OptionGroup var player: SeedPlayer

@@ -3,15 +3,16 @@ import Simulator
 
 struct SimulateMoneyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "money", abstract: "Settlement, disputes and payouts under faults.",
+        commandName: "money", abstract: "Simulate settlement, disputes and payouts under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate money --seeds 1..100
               sunny simulate money --seed 42 --trace
 
-            A month of a shop on three nodes, by the test clock, while processes die and files are \
-            lost, cut and doubled. Balance and payouts have to agree with the journals of acquirer \
-            and bank. Exit code 0 when every promise was kept, 1 when one was not.
+            Runs a shop on three nodes for a month of the test clock, while processes die and \
+            files are lost, truncated and duplicated. Balance and payouts have to agree with the \
+            journals of acquirer and bank. Exit code 0 when every invariant (promise) held, 1 \
+            otherwise.
             """)
 
     @Flag(help: "The acquirer pays net, and writes its own CSV, which is read by a mapping.")
@@ -22,7 +23,7 @@ struct SimulateMoneyCommand: ParsableCommand {
         help: "The bank speaks ISO 20022, and pays a repeated order again.")
     var speaksISO20022 = false
 
-    @Flag(help: "A sanctions list comes to name the shop, whose payouts then have to wait.")
+    @Flag(help: "Add the shop to a sanctions list, and check that its payouts are held.")
     var sanctions = false
 
     @OptionGroup var player: SeedPlayer

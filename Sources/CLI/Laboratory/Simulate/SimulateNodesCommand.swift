@@ -5,25 +5,26 @@ import Topology
 
 struct SimulateNodesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "nodes", abstract: "The idle cost of a node as the cluster grows.",
+        commandName: "nodes", abstract: "Measure a node's idle cost as the cluster grows.",
         discussion: """
             EXAMPLE:
               sunny simulate nodes
               sunny simulate nodes 24 48 --shards 100
               sunny simulate nodes 24 --faults --seed 7
 
-            Founds a cluster of each size in three regions, with five replicas of each shard, and \
-            counts what its nodes do without requests: the mean, and the busiest node. Exit code 0 \
-            when every promise was kept, 1 when one was not.
+            Creates a cluster of each size in three regions, with five replicas of each shard, and \
+            counts the work of idle nodes. Prints the mean, and the figure of the busiest node. \
+            Exit code 0 when every invariant (promise) held, 1 otherwise.
             """)
 
-    @Argument(help: "The sizes of the clusters.")
+    @Argument(help: "The cluster sizes, in nodes.")
     var counts = [8, 16, 32, 64, 128, 256]
 
     @Option(help: "The number of shards; one for each node by default.")
     var shards: Int?
 
-    @Flag(help: "Count nothing: grow under payments, lose a region, rotate the key, remove a node.")
+    @Flag(
+        help: "Run faults instead: grow under load, lose a region, rotate the key, remove a node.")
     var faults = false
 
     @Option(help: "The seed of each run.")

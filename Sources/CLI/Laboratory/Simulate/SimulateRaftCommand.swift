@@ -7,32 +7,32 @@ import Linearizability
 /// `sunny simulate raft`: consensus alone, millions of events a second.
 struct SimulateRaftCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "raft", abstract: "Consensus, leases and membership under faults.",
+        commandName: "raft", abstract: "Simulate consensus, leases and membership under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate raft --seeds 1..1000
               sunny simulate raft --seed 42 --trace
               sunny simulate raft --seed 42 --history history.ndjson
 
-            Three or five nodes with one to three groups each: clients read and write registers \
-            while messages are lost, doubled and late, links are cut one way or both, disks stall, \
-            clocks drift and jump, processes pause and die with unsynced writes, and an operator \
-            changes members and leaders. An observer who sees everything checks each event; then \
-            all is mended, every node has to catch up and fall silent, and what clients saw has to \
-            be linearizable. Exit code 0 when every promise was kept, 1 when one was not.
+            Runs three or five nodes with one to three groups each. Clients read and write \
+            registers while messages are lost, doubled and late, links are cut one way or both, \
+            disks stall, clocks drift and jump, processes pause and die with unsynced writes, and \
+            an operator changes members and leaders. The simulator checks each event. Then all \
+            faults end, and every node has to catch up and become idle. The clients' history has \
+            to be linearizable. Exit code 0 when every invariant (promise) held, 1 otherwise.
             """)
 
     @OptionGroup
     var seeds: SeedRange
 
-    @Flag(help: "Print every message and fault. With one seed only.")
+    @Flag(help: "Print every message and fault. Needs --seed.")
     var trace = false
 
     @Flag(help: "Run each seed twice and compare the traces.")
     var twice = false
 
     @Option(
-        help: "Write the clients' history to this file, one operation a line. One seed only.",
+        help: "Write the clients' history to this file, one operation a line. Needs --seed.",
         completion: .file())
     var history: String?
 

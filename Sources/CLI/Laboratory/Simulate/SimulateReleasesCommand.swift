@@ -3,14 +3,15 @@ import Simulator
 
 struct SimulateReleasesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "releases", abstract: "Blue-green releases and canaries under faults.",
+        commandName: "releases",
+        abstract: "Simulate blue-green releases and canaries under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate releases --seeds 1..100
 
             Three nodes hand a cluster to three others, or take it back, while nodes crash. A \
-            canary that declines, is slow or is silent has to go back by itself, and a good one \
-            has to stay. Exit code 0 when every promise was kept, 1 when one was not.
+            canary that declines, is slow or is silent has to roll back automatically, and a good \
+            one has to stay. Exit code 0 when every invariant (promise) held, 1 otherwise.
             """)
 
     @OptionGroup var player: SeedPlayer

@@ -5,18 +5,19 @@ import Topology
 
 struct SimulateReputationCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "reputation", abstract: "Bans and limits for the whole cluster, under faults.",
+        commandName: "reputation",
+        abstract: "Simulate cluster-wide IP bans and rate limits under faults.",
         discussion: """
             EXAMPLE:
               sunny simulate reputation
               sunny simulate reputation 3 48 --seed 7
 
-            Founds a cluster of each size in three regions, 40 to 120 ms apart. Connections break \
+            Creates a cluster of each size in three regions, 40 to 120 ms apart. Connections break \
             and a node restarts. Exit code 0 when all nodes refuse a scanner within 2 s and a \
             limit holds within 5 %, 1 otherwise.
             """)
 
-    @Argument(help: "The sizes of the clusters.")
+    @Argument(help: "The cluster sizes, in nodes.")
     var counts = [3, 9, 24]
 
     @Option(help: "The seed of each run.")

@@ -95,7 +95,7 @@ package struct AssessmentInput: AdminInput {
         call.host.assessments.keep(stored)
         guard let entry else { return ChangeAnswer("\(name) is removed") }
         guard stored.contains(entry) else {
-            throw .invalid("at most \(AssessmentBook.countMax) are kept: remove one")
+            throw .invalid("at most \(AssessmentBook.countMax) assessments are kept: remove one")
         }
         return ChangeAnswer("\(name) of \(entry.done) is recorded; the next is due by \(entry.due)")
     }
@@ -119,7 +119,7 @@ package struct AssessmentInput: AdminInput {
         guard !assessor.allSatisfy(\.isWhitespace), Self.isLine(assessor), Self.isLine(reference)
         else {
             throw .invalid(
-                "--by and --reference are one line of at most \(Self.textByteCountMax) bytes")
+                "--by and --reference must be one line of at most \(Self.textByteCountMax) bytes")
         }
         return AssessmentEntry(
             name: name, done: done, due: due, assessor: assessor, reference: reference)

@@ -44,10 +44,10 @@ package struct SafeguardsPage: Codable, Sendable {
             switch name {
             case "node": "sunny cluster renew and SIGHUP, or start the signer"
             case "https", "monitoring": "replace its files and send SIGHUP"
-            case "authority": "trust a new authority beside it, and issue all certificates anew"
+            case "authority": "trust a new authority beside it, and reissue all certificates"
             case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
             case _ where name.hasPrefix("link/"):
-                "get its successor from the acquirer, into the file"
+                "get a new certificate from the acquirer, and put it into the file"
             default: "add its successor to the file of this key, and restart the node"
             }
         }

@@ -143,7 +143,7 @@ package struct BanInput: AdminInput {
     package static let route = ChangeRoute(
         "firewall", rule: .named, audit: AuditPolicy(.staff),
         longDigits: ["address": .identifiers(digitsMax: 4)])
-    package static let noAddress = "this is no address of IPv4 or IPv6"
+    package static let noAddress = "this is not an IPv4 or IPv6 address"
 
     let address: String
 

@@ -80,7 +80,7 @@ package struct FeatureInput: AdminInput {
                 throw .invalid("a merchant is named by its id, which begins with acct_")
             }
             return .merchant(id)
-        case (_?, _?): throw .invalid("a rule is about a region or a merchant, not both")
+        case (_?, _?): throw .invalid("a rule applies to a region or a merchant, not both")
         }
     }
 
@@ -89,7 +89,7 @@ package struct FeatureInput: AdminInput {
         let value = value ?? ""
         let number = value.hasSuffix("%") ? Int(value.dropLast()) : ["off": 0, "on": 100][value]
         guard let number, (0...100).contains(number) else {
-            throw .invalid("the value is on, off, or a whole percentage such as 25%")
+            throw .invalid("the value must be on, off, or a whole percentage such as 25%")
         }
         return number
     }
@@ -106,7 +106,7 @@ package struct FeatureInput: AdminInput {
             }
         case .merchant(let id):
             guard rule.percent % 100 == 0 else {
-                throw .invalid("for one merchant the value is on or off")
+                throw .invalid("for one merchant the value must be on or off")
             }
             guard case .success(let account) = await MerchantAccounts(node).account(id) else {
                 throw Self.unavailable

@@ -61,7 +61,7 @@ package enum CredentialText {
         var values: [Field: String] = [:]
         for (line, name, value) in pairs {
             guard let field = Field(named: name) else {
-                throw failure("this is no field of a credential", line)
+                throw failure("this is not a field of a credential", line)
             }
             if let fault = fault(of: value, as: field) {
                 throw failure("\(field.rawValue) \(fault)", line)

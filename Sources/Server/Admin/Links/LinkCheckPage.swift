@@ -69,7 +69,7 @@ package struct LinkCheckInput: AdminInput {
             switch error {
             case .noSuchLink: throw AdminError(404, "there is no such link")
             case .isRunning: throw AdminError(409, "a check of this link still runs at this node")
-            case .noOwner: throw AdminError(503, "this node's region has no links yet: ask again")
+            case .noOwner: throw AdminError(503, "this node's region has no links yet: try again")
             }
         }
     }

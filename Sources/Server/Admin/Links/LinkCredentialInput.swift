@@ -60,7 +60,7 @@ package struct LinkCredentialInput: AdminInput {
         if action == .remove { return .remove }
         guard digest == AdminCall.digest(of: body),
             let fields = try? CredentialText.fields(in: body, file: "")
-        else { throw .invalid("the body is unreadable, or not that of the digest") }
+        else { throw .invalid("the body is unreadable, or does not match the digest") }
         if action == .set, keep == nil { return .set(fields) }
         guard action == .roll, let keep, (0...Self.keepSecondsMax).contains(keep) else {
             throw .wrong("keep")
@@ -99,7 +99,7 @@ extension AdminError {
             case .noSuchMerchant: .noSuchMerchant
             case .refused(.notSet): Self(404, "no such credential is set")
             case .refused(.keyMissing): .invalid("the credential has no api_key or client_secret")
-            case .refused(.full): .invalid("the cluster has as many credentials as it can have")
+            case .refused(.full): .invalid("the cluster has reached its limit of credentials")
             case .objection(let reason): .invalid("the credential is refused: \(reason)")
             case .unavailable: Self(503, "a shard does not answer now: repeat the command")
             case .tooOld(let name): .tooOld(name)

@@ -22,7 +22,7 @@ package struct LinkInput: AdminInput {
         let links = call.node.links
         let command: LinkCommand = action == .drain ? .drain(link) : .undrain(link)
         let regions = if let region { [region] } else { await links.regionNames }
-        guard !regions.isEmpty else { throw AdminError(503, "no region has links yet: ask again") }
+        guard !regions.isEmpty else { throw AdminError(503, "no region has links yet: try again") }
         var outcomes: [LinkChangeOutcome] = []
         for region in regions { outcomes.append(await links.change(command, of: region)) }
         var done: [String] = []
@@ -32,7 +32,7 @@ package struct LinkInput: AdminInput {
             case .noSuchRegion: throw AdminError(404, "no region \(region) has links")
             case .refused(.noSuchLink): throw AdminError(404, "\(region) has no such link")
             case .refused(.tooMany):
-                throw AdminError(409, "\(region) has as many links as it can have")
+                throw AdminError(409, "\(region) has reached its limit of links")
             case .unavailable:
                 let so = done.isEmpty ? "" : "done in \(done.joined(separator: ", ")); "
                 throw AdminError(

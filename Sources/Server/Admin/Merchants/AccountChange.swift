@@ -34,7 +34,8 @@ struct AccountChange {
         case .refused(let refusal): throw Self.explain(refusal)
         case .unavailable:
             guard case .assign = command else { throw .silentMerchant }
-            throw AdminError(503, "the merchant's shard or backup.destination is away: ask again")
+            throw AdminError(
+                503, "the merchant's shard or backup.destination is unavailable: try again")
         case .tooOld(let name): throw .tooOld(name)
         }
     }
@@ -44,18 +45,21 @@ struct AccountChange {
         case .exists: AdminError(409, "there is a merchant with this id")
         case .missing: .noSuchMerchant
         case .noSuchKey: AdminError(404, "the merchant has no key with this number")
-        case .keyHasEnded: AdminError(409, "this key has ended already")
+        case .keyHasEnded: AdminError(409, "this key has already expired or been revoked")
         case .tooManyKeys:
             AdminError(
                 409, "a merchant has up to \(Account.keyCountMax) valid keys: revoke one first")
         case .keyIsTaken: AdminError(409, "the merchant has this key already")
         case .closed: AdminError(409, "the merchant is closed: sunny merchants reopen opens it")
         case .hasBalance:
-            AdminError(409, "its live balance is not zero: pay it out, or use --force")
+            AdminError(409, "the merchant's live balance is not zero: pay it out, or use --force")
         case .hasOpenPayments:
-            AdminError(409, "it has uncaptured or unfinished live payments: wait, or use --force")
+            AdminError(
+                409, "the merchant has uncaptured or unfinished live payments: wait, or use --force"
+            )
         case .hasOpenPayouts: AdminError(409, "a live payout is on its way: wait, or use --force")
-        case .hasOpenDisputes: AdminError(409, "it has open live disputes: wait, or use --force")
+        case .hasOpenDisputes:
+            AdminError(409, "the merchant has open live disputes: wait, or use --force")
         case .hasSanctionsHit:
             AdminError(409, "a sanctions hit holds its payouts: clear the hit, or use --force")
         }

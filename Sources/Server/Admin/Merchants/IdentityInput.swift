@@ -52,7 +52,7 @@ package struct IdentityInput: AdminInput {
         guard let given = links[link] else {
             let known = links.keys.sorted().joined(separator: ", ")
             throw TypingError(
-                "no link called \(link) has the key identity in this node's file"
+                "no link called \(link) has the key identity in this node's configuration"
                     + (known.isEmpty ? ": add it there first" : "; these have it: \(known)"))
         }
         if let text = merchantNumber {

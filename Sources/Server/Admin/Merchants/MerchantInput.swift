@@ -148,7 +148,7 @@ package struct MerchantInput: AdminInput, Equatable {
         for code in codes {
             guard let currency = Currency(code: code), currency.isCurrent else {
                 let shown = String(code).isShortLine ? code : "this"
-                throw TypingError("\(shown) is no current currency: \(remedy)")
+                throw TypingError("\(shown) is not a current currency: \(remedy)")
             }
             if !list.contains(currency) { list.append(currency) }
         }

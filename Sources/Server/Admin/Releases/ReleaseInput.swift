@@ -65,7 +65,7 @@ package struct ReleaseInput: AdminInput {
         else { throw .invalid("name a percent, 1 to \(percentMax), or the numbers of shards") }
         guard let accounts = await MerchantAccounts(node).accounts(),
             let topology = await node.latestTopology(within: ReleasePage.readTimeout)
-        else { throw AdminError(503, "a shard does not list its merchants now: ask again") }
+        else { throw AdminError(503, "a shard does not list its merchants now: try again") }
         let merchants: [GroupID: Int] = accounts.reduce(into: [:]) {
             $0[topology.slots.group(of: $1.id.stem.slot), default: 0] += 1
         }
@@ -111,8 +111,8 @@ package struct ReleaseInput: AdminInput {
         case .underWay: ("a release holds the version", "end it: sunny release finish, or abort")
         case .upgrading:
             ("a rolling upgrade is under way", "end it: sunny cluster upgrade --confirm")
-        case .serves(.blue): ("blue has the shards", "sunny release switch comes first")
-        case .serves(.green): ("green has the shards", "sunny release rollback comes first")
+        case .serves(.blue): ("blue has the shards", "run sunny release switch first")
+        case .serves(.green): ("green has the shards", "run sunny release rollback first")
         case .moving: ("shards are moving, or a canary has some", "wait for that, or roll it back")
         case .canaryFailed:
             ("the last canary went back", "run another one, or switch with --force")

@@ -60,7 +60,7 @@ package struct PeriodInput: AdminInput {
             let (place, kind, days) = try await QueryDecoder.decode(Self.self, from: parameters)
                 .period(hasDays: true, on: node)
             guard let days, let token = parameters["preview"], token.isToken else {
-                throw .invalid("name the preview by up to 64 letters and digits")
+                throw .invalid("the preview's name must be up to 64 letters and digits")
             }
             let shards = try await RetentionShards(node).ask(
                 .preview(jurisdiction: place, kind, days: days, token: token)
@@ -88,7 +88,7 @@ package struct PeriodInput: AdminInput {
         // An operator can always stop removals.
         guard hasDays else { return (place, kind, nil) }
         guard let days, days <= DataKind.dayCountMax else {
-            throw .invalid("a period is a number of days, up to \(DataKind.dayCountMax)")
+            throw .invalid("the period must be a number of days, up to \(DataKind.dayCountMax)")
         }
         let law = await RuleBookStore(node).law(in: place)
         if case .loading = law { throw AdminError(503, RetentionShards.lawIsLoading) }

@@ -82,7 +82,7 @@ package struct AdminError: Error, Hashable {
     }
 
     static let noSuchMerchant = Self(404, "there is no such merchant")
-    static let silentMerchant = Self(503, "the merchant's shard does not answer now: ask again")
+    static let silentMerchant = Self(503, "the merchant's shard does not answer now: try again")
 
     /// - Parameter name: of a node that keeps the cluster's version down.
     static func tooOld(_ name: String?) -> Self {

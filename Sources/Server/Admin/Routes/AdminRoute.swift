@@ -64,7 +64,7 @@ struct AdminPage: Sendable {
     ) -> AdminPage {
         AdminPage(name: name, access: access) { host, parameters throws(AdminError) in
             guard let page = await json(host, parameters) else {
-                throw AdminError(503, "a shard does not answer now: ask again")
+                throw AdminError(503, "a shard does not answer now: try again")
             }
             return .json(page)
         }
@@ -78,7 +78,7 @@ struct AdminPage: Sendable {
     ) -> AdminPage {
         AdminPage(name: name, access: .closed) { host, _ throws(AdminError) in
             guard let lines = await lines(host) else {
-                throw AdminError(503, "not up to date with its peers: ask again")
+                throw AdminError(503, "this node is not up to date with its peers: try again")
             }
             return .lines { await lines.next() }
         }

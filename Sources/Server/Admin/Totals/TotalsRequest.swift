@@ -32,7 +32,7 @@ package struct TotalsInput: AdminInput {
     {
         guard digest == AdminCall.digest(of: call.body),
             let request = JSON.decode(TotalsRequest.self, call.body)
-        else { throw .invalid("the body is unreadable, or not that of the digest") }
+        else { throw .invalid("the body is unreadable, or does not match the digest") }
         guard action == .add || request.contributions.count == 1 else {
             throw .invalid("send one contribution")
         }

@@ -86,14 +86,14 @@ final class BenchCluster {
 
     func load(_ number: Int, _ order: BenchOrder) throws -> BenchLoadReport {
         guard case .load(let report) = try self.order(number, order) else {
-            throw Self.failure("an answer to another order", at: folder)
+            throw Self.failure("a member answered a different request", at: folder)
         }
         return report
     }
 
     func look(_ number: Int) throws -> BenchLook {
         guard case .look(let look) = try order(number, .look) else {
-            throw Self.failure("an answer to another order", at: folder)
+            throw Self.failure("a member answered a different request", at: folder)
         }
         return look
     }
@@ -148,6 +148,6 @@ final class BenchCluster {
     private static func failure(_ what: String, at folder: String) -> CommandFailure {
         CommandFailure(
             .unavailable, "the cluster bench: \(what)", at: folder,
-            remedy: "run it again with --cluster-only on a machine with less to do")
+            remedy: "run it again with --cluster-only on a less busy machine")
     }
 }

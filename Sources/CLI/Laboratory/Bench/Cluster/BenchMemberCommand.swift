@@ -7,20 +7,20 @@ import Settings
 /// standard input, and ends with it.
 struct BenchMemberCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "member", abstract: "One process of the cluster bench.",
+        commandName: "member", abstract: "Run one process of the cluster benchmark.",
         shouldDisplay: false)
 
     /// Not `dir`, which the command above would take.
-    @Option(help: "Where its data and its certificate are.")
+    @Option(help: "The folder with the member's data and certificate.")
     var folder: String
 
-    @Option(help: "Which member it is, from 1 on.")
+    @Option(help: "The member's number, starting at 1.")
     var number: Int
 
     @Option(help: "The ports of all members on the loopback, with commas between them.")
     var ports: String
 
-    @Option(help: "Its work for each entry.")
+    @Option(help: "The work that the member does for each entry.")
     var machine: BenchMachineKind
 
     func run() throws {

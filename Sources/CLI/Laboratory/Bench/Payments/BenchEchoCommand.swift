@@ -6,7 +6,7 @@ import NodeTLS
 /// `sunny bench echo`: prints its port, and ends with its standard input.
 struct BenchEchoCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "echo", abstract: "The bare HTTP server of the payments bench.",
+        commandName: "echo", abstract: "Run the bare HTTP server of the payments benchmark.",
         shouldDisplay: false)
 
     @Option(help: "The folder with its certificate, for TLS.")

@@ -113,7 +113,8 @@ final class PaymentsBench {
         var template: [CChar] = Array("\(Files.absolute(parent))/sunny-bench-XXXXXX".utf8CString)
         guard mkdtemp(&template) != nil else {
             throw CommandFailure(
-                .unavailable, "no folder can be made", at: parent, remedy: "name another: --dir DIR"
+                .unavailable, "cannot create a folder", at: parent,
+                remedy: "name another: --dir DIR"
             )
         }
         let path: String = String(decoding: template.dropLast().map(byte), as: UTF8.self)

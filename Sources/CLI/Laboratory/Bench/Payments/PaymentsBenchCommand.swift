@@ -34,28 +34,28 @@ struct PaymentsBenchCommand: ParsableCommand {
 
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "payments",
-        abstract: "Measure clusters beside etcd, PostgreSQL, a bare HTTP echo and the disk.",
+        abstract: "Benchmark clusters against etcd, PostgreSQL, a bare HTTP echo and the disk.",
         discussion: """
             EXAMPLE:
               sunny bench payments
               sunny bench payments --only peak --nodes 3 --output json
               sunny bench payments --only mix --mix pay=1,retrieve=9 --rates 500,1000,2000
 
-            Starts all processes itself, on the loopback, and takes about ten minutes. A rival \
-            that is not installed is left out. A missed goal is a result; the exit code is 1 only \
-            when a part could not be measured.
+            Starts all processes itself, on the loopback, and takes about ten minutes. Skips etcd \
+            or PostgreSQL if it is not installed. A missed goal is not an error: the exit code is \
+            1 only when a part could not be measured.
 
             PARTS:
-              peak       payments in a closed loop, and their processor time
+              peak       payments in a closed loop, and their CPU time
               ramp       latency of payments at rising rates, in an open loop
               mix        the same for the requests of --mix
               reads      retrieves at the leader and at a follower
               follower   throughput while a follower is stalled
               acquirer   latency while the preferred acquirer is dead
               bad-input  latency beside a slow reader, idle connections, a hot merchant
-              overload   one merchant's bound, twice that load, and fair shares
+              overload   one merchant's peak rate, twice that load, and fair shares
               memory     memory, disk, stalls, start and lists as payments accumulate
-              shards     processor time of idle shards
+              shards     CPU time of idle shards
               https      latency that a node adds to a processor's calls of 300 ms
               in-flight  2,000 payments at once at a processor that takes 3 s
             """)
@@ -66,13 +66,13 @@ struct PaymentsBenchCommand: ParsableCommand {
     @Option(help: "The sizes of the clusters in peak, ramp and mix; other parts use three nodes.")
     var nodes: List<Int> = List([1, 3, 5])
 
-    @Option(help: "The connections in peak; other parts use the largest number.")
+    @Option(help: "The numbers of connections in peak; other parts use the largest.")
     var connections: List<Int> = List([16, 64])
 
-    @Option(help: "The rounds of which a figure is the median.")
+    @Option(help: "The number of rounds. Each figure is their median.")
     var rounds: Int = 5
 
-    @Option(help: "The length of each load.")
+    @Option(help: "The duration of each load test.")
     var period = DurationArgument.seconds(2)
 
     var seconds: Double { Double(period.milliseconds) / 1000 }
@@ -83,10 +83,10 @@ struct PaymentsBenchCommand: ParsableCommand {
     @Option(help: "Weights of pay, create, confirm, capture, refund, retrieve and list.")
     var mix: PaymentMix = .usual
 
-    @Option(help: "The payments that the part memory stores.")
+    @Option(help: "The number of payments that the memory part stores.")
     var stored: Int = 20_000
 
-    @Option(help: "The shards of the part shards. [default: 10000, or as many as a node takes]")
+    @Option(help: "The number of shards in the shards part. [default: 10000, or a node's maximum]")
     var shards: Int?
 
     @Option(help: "pgbench's scale, each unit of which takes 60 MB of disk; 0 for no PostgreSQL.")
@@ -130,7 +130,8 @@ struct PaymentsBenchCommand: ParsableCommand {
     func run() throws {
         if let binary, ChildProcess.run(binary, ["version"])?.output.hasPrefix("sunny ") != true {
             throw CommandFailure(
-                .usage, "this is no build of sunny", at: binary, remedy: "name one, or leave it out"
+                .usage, "this is no build of sunny", at: binary,
+                remedy: "name a sunny executable, or omit the option"
             )
         }
         // Before the measurements, which a wrong path would waste.

@@ -50,7 +50,7 @@ final class NetworkNamespace: Sendable {
     private static func lack(_ means: String) -> CommandFailure {
         CommandFailure(
             .unavailable, "the back-end host needs \(means): \(String(cString: strerror(errno)))",
-            remedy: "run it as root, outside of a container; or take --backend proxy")
+            remedy: "run it as root, outside of a container; or use --backend proxy")
     }
 
     private static func openCurrent() -> Int32 {
@@ -100,7 +100,7 @@ final class NetworkNamespace: Sendable {
             let reason = result?.output.split(separator: "\n").first ?? "no shell"
             throw CommandFailure(
                 .unavailable, "the back-end host cannot set up its network: \(reason)",
-                remedy: "apt-get install iproute2 nftables; or take --backend proxy")
+                remedy: "apt-get install iproute2 nftables; or use --backend proxy")
         }
         return result.output
     }

@@ -9,7 +9,7 @@ import Glibc
 /// Names a running cluster to play against, and the part of it that may be broken.
 struct ForeignClusterOption: ParsableArguments {
     @Option(
-        help: "Play against the running demo in this folder. Its flag chaos has to be on.",
+        help: "Run against the demo in this folder. Its cluster flag chaos has to be on.",
         completion: .directory)
     var dir: String?
 
@@ -50,7 +50,7 @@ struct ForeignCluster: Sendable {
         for (node, address) in zip(running.demo.nodes, running.adminAddresses) {
             guard let page = Self.pageOnceReady(address) else {
                 throw CommandFailure(
-                    .tryAgain, "\(node.id) is not ready, and chaos begins with a healthy cluster",
+                    .tryAgain, "\(node.id) is not ready, and a scenario needs a healthy cluster",
                     at: dir, remedy: "look at it: sunny demo status --dir \(dir)")
             }
             guard page.allowsChaos else {

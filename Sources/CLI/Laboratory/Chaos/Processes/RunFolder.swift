@@ -34,8 +34,8 @@ final class RunFolder {
         var template = Array("\(Self.parent)/\(Self.prefix)XXXXXX".utf8CString)
         guard mkdtemp(&template) != nil else {
             throw CommandFailure(
-                .unavailable, "no folder can be made", at: Self.parent,
-                remedy: "make room there, or name another place in $TMPDIR")
+                .unavailable, "cannot create a folder", at: Self.parent,
+                remedy: "free some disk space there, or set $TMPDIR to another folder")
         }
         let bytes = template.dropLast().map { UInt8(truncatingIfNeeded: $0) }
         folder = DemoFolder(path: String(decoding: bytes, as: UTF8.self))
