@@ -86,7 +86,7 @@ package struct Diagnosis: Encodable {
             switch reading {
             case .success(let reading): return Entry(topic, reading.findings(of: topic))
             case .failure(let failure) where topic == .nodes:
-                let remedy = "\(failure.remedy) If it does not start: journalctl -u sunny -n 20"
+                let remedy = "\(failure.remedy) (if it does not start: journalctl -u sunny -n 20)"
                 return Entry(topic, [.failed(Self.text(of: failure), remedy)])
             case .failure, nil: return Entry(topic, [])
             }

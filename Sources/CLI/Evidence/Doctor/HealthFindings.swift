@@ -160,10 +160,17 @@ struct HealthFindings {
             guard !backups.isKeyringKept else {
                 return [.ok("a copy of the present keyring is recorded")]
             }
+            // Recording a second copy would hide that this node archives somewhere else.
+            let isSeenByOthers = reading.safeguards.values.contains {
+                $0.vault.jurisdiction == checks.page.vault.jurisdiction
+                    && $0.backups?.isKeyringKept == true
+            }
             return [
                 .failed(
                     "no copy of the present keyring is recorded, and backups need one",
-                    "on a node: sunny backup keyring FOLDER --config /etc/sunny/node.yaml")
+                    isSeenByOthers
+                        ? "other nodes see one: if this lasts, give all the same backup.destination"
+                        : "on a node: sunny backup keyring FOLDER --config /etc/sunny/node.yaml")
             ]
         }
     }

@@ -182,7 +182,8 @@ struct MoneyFindings {
             guard let trouble = folder.trouble else { return .ok("\(name) can be written") }
             return .failed(
                 "\(name) cannot be used: \(trouble)",
-                "mount the shared volume, then: install -d -o sunny -g sunny -m 2770 "
+                "if the path is wrong, correct folder \(restart); otherwise "
+                    + "mount the shared volume, then: install -d -o sunny -g sunny -m 2770 "
                     + "\(folder.path){,/in,/out} (the service writes only below /srv/sunny)")
         }
         if !setup.folders.contains(where: \.isBank) {
