@@ -82,7 +82,9 @@ function RouteCard({ route }: { route: Route }): JSX.Element {
 export function Resource({ tag }: { tag: string }): JSX.Element {
   const own = routes.filter(({ operation }) => operation.tags.includes(tag));
   // The browser has looked for the anchor before the page was rendered.
-  useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), [tag]);
+  useEffect(() => {
+    document.getElementById(location.hash.slice(1))?.scrollIntoView();
+  }, [tag]);
   return (
     <Page title={tag}>
       {own.length > 1 && <Card><RouteTable rows={own} /></Card>}
