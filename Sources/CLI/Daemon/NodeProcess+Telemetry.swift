@@ -52,6 +52,7 @@ extension NodeProcess {
         AdminHost(
             served, file: file, console: console, assessments: assessments, tracer: tracer,
             safeguards: { await safeguards() },
+            archiveView: { await archiveProbe?.view(of: $0) },
             metrics: { metrics.exposition() + (await presentMetrics()) },
             logLines: { JSON.line(LineLog.page(from: $0)) })
     }

@@ -42,6 +42,8 @@ struct NodeProcess: Sendable {
     /// For keys and certificates; nil without a signer.
     let certificateWorker: WorkerThread?
     let certificates: CertificateWatch
+    /// Nil without a destination.
+    let archiveProbe: ArchiveProbe?
     let assessments = AssessmentCache()
     /// The subject of the admin pages.
     var served: ServedNode {
@@ -129,6 +131,7 @@ struct NodeProcess: Sendable {
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
+        archiveProbe = ArchiveProbe(environment, cluster: configuration.backup.cluster)
         environment.tracer = tracer
         if let proxy = files.proxy {
             environment.linkNetwork = ProxiedNetwork(network, through: proxy, loop: loop)

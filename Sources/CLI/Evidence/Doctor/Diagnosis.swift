@@ -1,3 +1,4 @@
+import Admin
 package import ConfigText
 
 /// A part of a cluster that live money needs, in the order of the report.
@@ -78,6 +79,9 @@ package struct Diagnosis: Encodable {
 
     package let ready: Bool
     let checks: [Entry]
+    private let nodeCount: Int
+
+    private enum CodingKeys: CodingKey { case ready, checks }
 
     /// - Parameter reading: nil if the file is too wrong to name a node.
     package init(_ file: FileCheck?, _ reading: Result<Reading, CommandFailure>?) {
@@ -92,6 +96,7 @@ package struct Diagnosis: Encodable {
             }
         }
         ready = checks.allSatisfy { $0.verdict <= .warning }
+        nodeCount = (try? reading?.get())?.cluster.members.count ?? 0
     }
 
     private static func findings(of file: FileCheck) -> [Finding] {
@@ -107,6 +112,12 @@ package struct Diagnosis: Encodable {
         failure.place.map { "\($0): \(failure.what)" } ?? failure.what
     }
 
+    private func subject(of finding: Finding) -> String {
+        guard !finding.nodes.isEmpty else { return "" }
+        let isAll = nodeCount > 1 && Set(finding.nodes).count == nodeCount
+        return (isAll ? "all nodes" : finding.nodes.joined(separator: ", ")) + ": "
+    }
+
     package var text: String {
         func padded(_ word: String, _ width: Int) -> String {
             word + String(repeating: " ", count: width - word.count)
@@ -115,8 +126,7 @@ package struct Diagnosis: Encodable {
         for entry in checks {
             for finding in entry.findings {
                 let head = padded("\(finding.verdict)", 9) + padded(entry.check.rawValue, 16)
-                let names = finding.verdict == .ok ? "" : finding.nodes.joined(separator: ", ")
-                lines.append(head + (names.isEmpty ? "" : names + ": ") + finding.text)
+                lines.append(head + subject(of: finding) + finding.text)
                 if let remedy = finding.remedy { lines.append(padded("", 25) + "fix: " + remedy) }
             }
         }

@@ -31,7 +31,7 @@ struct HealthFindings {
                     "old work waits for the archive: \(reason)",
                     "mount backup.destination; if no copy has taken over, sunny backup resume"))
         }
-        return found.isEmpty ? [.ok("runs and is ready")] : found
+        return found.isEmpty ? [.ok("running and ready")] : found
     }
 
     var replicas: [Finding] {
@@ -79,7 +79,7 @@ struct HealthFindings {
         }
         return found
             + reading.eachNode(reading.setups) { _ in
-                found.isEmpty ? [.ok("the shared settings are equal on all nodes")] : []
+                found.isEmpty ? [.ok("the shared settings are equal")] : []
             }
     }
 
@@ -94,7 +94,8 @@ struct HealthFindings {
     var certificates: [Finding] {
         eachNode { checks in
             let found = checks.page.certificates.compactMap(fault(of:)) + tls(checks.page)
-            return found.isEmpty ? [.ok("all are valid, and none needs renewal yet")] : found
+            return found.isEmpty
+                ? [.ok("the certificates are valid, and need no renewal yet")] : found
         }
     }
 
@@ -131,10 +132,43 @@ struct HealthFindings {
         "has no backup.destination",
         "set backup.destination in every node.yaml, and restart the nodes")
 
+    /// Nodes that find different logs do not share a destination. The largest group counts as
+    /// right, as the one node with a disk of its own may be the leader that writes the log.
+    private func sharing(_ page: SafeguardsPage) -> [Finding] {
+        guard let setup = reading.setups[page.node] else { return [Reading.silent] }
+        guard let own = setup.archive else { return [] }
+        func nodes(with view: SetupPage.ArchiveView) -> [String] {
+            reading.safeguards.values.filter {
+                $0.vault.jurisdiction == page.vault.jurisdiction
+                    && reading.setups[$0.node]?.archive == view
+            }.map(\.node).sorted()
+        }
+        // Of equal groups, the first one wins.
+        let groups = SetupPage.ArchiveView.allCases.filter { $0 != .unreadable }.map(nodes(with:))
+        let others = groups.max { $0.count < $1.count } ?? []
+        guard others.contains(page.node) else {
+            return [
+                .failed(
+                    "backup.destination is not shared with \(others.joined(separator: ", ")), "
+                        + "so the archive is split",
+                    "mount the shared volume, or correct backup.destination; restart the node, "
+                        + "then: sunny backup create")
+            ]
+        }
+        // A current log elsewhere is explained by that node's finding.
+        guard own != .current, nodes(with: .current).isEmpty else { return [] }
+        return [
+            .unknown(
+                "backup.destination has no current log, so it may not be the leader's",
+                "if this lasts, check backup.destination on each node; sunny logs has the reason")
+        ]
+    }
+
     var backups: [Finding] {
         let destinations = eachNode { checks in
             guard let backups = checks.page.backups else { return [Self.noDestination] }
-            guard !backups.isDestinationUp else { return [] }
+            let view = reading.setups[checks.page.node]?.archive
+            if backups.isDestinationUp, view != .unreadable { return sharing(checks.page) }
             return [
                 .failed(
                     "backup.destination cannot be read",
@@ -154,7 +188,9 @@ struct HealthFindings {
 
     var keyCopy: [Finding] {
         eachNode { checks in
-            guard let backups = checks.page.backups, backups.isDestinationUp else {
+            guard let backups = checks.page.backups, backups.isDestinationUp,
+                !sharing(checks.page).contains(where: { $0.verdict == .failed })
+            else {
                 return [.unknown("copies are recorded at backup.destination", "mend backups first")]
             }
             guard !backups.isKeyringKept else {

@@ -111,9 +111,14 @@ struct MoneyFindings {
             switch reading.linkChecks[link.name] {
             case .success(let cases):
                 let failed = cases.filter { $0.result == "failed" }
-                if failed.isEmpty, cases.contains(where: { $0.result == "passed" }) {
-                    return [.ok("\(link.name) accepts its key")]
+                guard cases.contains(where: { $0.result != "skipped" }) else {
+                    return [
+                        .unknown(
+                            "the key of \(link.name) was not tried: every case was skipped",
+                            "see the reasons with: sunny links check \(link.name)")
+                    ]
                 }
+                if failed.isEmpty { return [.ok("\(link.name) accepts its key")] }
                 return failed.map {
                     .failed(
                         "\(link.name) fails the check \($0.name): \($0.detail)",

@@ -89,9 +89,9 @@ package struct Reading {
         }
     }
 
-    /// Judges each node by its page. A silent one is unknown, so that stopping it hides nothing.
+    /// Judges each node by its page. One that does not answer at all has failed the check `nodes`.
     func eachNode<Page>(_ pages: [String: Page], _ judge: (Page) -> [Finding]) -> [Finding] {
-        cluster.members.flatMap { member in
+        cluster.members.filter { views[$0.name] != nil }.flatMap { member in
             (pages[member.name].map(judge) ?? [Self.silent]).map { $0.at([member.name]) }
         }
     }

@@ -1,4 +1,5 @@
 import Clearing
+import Cluster
 import Environment
 import Gateway
 import Glibc
@@ -7,10 +8,11 @@ import Node
 import Payments
 import Primitives
 import Settings
+import Topology
 import WebWire
 
-/// The peer page `setup`: the live links and banks in a running node's file. It states facts, and
-/// `sunny doctor` judges them.
+/// The peer page `setup`: the live links, banks and backup destination in a running node's file. It
+/// states facts, and `sunny doctor` judges them.
 package struct SetupPage: Codable, Sendable {
     package struct Notification: Codable, Sendable {
         /// `acknowledged`, or the reason of a refusal.
@@ -42,6 +44,13 @@ package struct SetupPage: Codable, Sendable {
         package let trouble: String?
     }
 
+    /// A shard's archived log, as a node finds it at its destination. From best to worst.
+    package enum ArchiveView: String, CaseIterable, Codable, Sendable {
+        case current, stale, missing, unreadable
+    }
+
+    /// Of the jurisdiction's first shard; left out without one, or without a destination.
+    package private(set) var archive: ArchiveView?
     package private(set) var links: [Link] = []
     package private(set) var folders: [Folder] = []
 
@@ -69,5 +78,11 @@ package struct SetupPage: Codable, Sendable {
                     source: source.name, isBank: source.isBank, path: path,
                     trouble: code == 0 ? nil : String(cString: strerror(code ?? EIO))))
         }
+        let topology = await host.node.clusterStatus().topology
+        let first = await host.node.routedShards.sorted().first {
+            let place = topology.rule(of: GroupID(.init($0)))?.jurisdiction ?? ""
+            return ["", host.file.configuration.jurisdiction].contains(place)
+        }
+        if let first { archive = await host.archiveView(first) }
     }
 }

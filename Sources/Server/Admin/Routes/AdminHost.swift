@@ -11,6 +11,7 @@ package struct AdminHost: Sendable {
     let assessments: AssessmentCache
     let tracer: Tracer?
     let safeguards: @Sendable () async -> SafeguardsPage
+    let archiveView: @Sendable (_ shard: Int) async -> SetupPage.ArchiveView?
     let metrics: @Sendable () async -> String
     let logLines: @Sendable (_ first: Int) -> [UInt8]
 
@@ -21,11 +22,12 @@ package struct AdminHost: Sendable {
         _ served: ServedNode, file: NodeFile, console: ConsoleService,
         assessments: AssessmentCache, tracer: Tracer?,
         safeguards: @escaping @Sendable () async -> SafeguardsPage,
+        archiveView: @escaping @Sendable (_ shard: Int) async -> SetupPage.ArchiveView?,
         metrics: @escaping @Sendable () async -> String,
         logLines: @escaping @Sendable (_ first: Int) -> [UInt8]
     ) {
         (self.served, self.file, self.console) = (served, file, console)
-        (self.assessments, self.tracer) = (assessments, tracer)
+        (self.assessments, self.tracer, self.archiveView) = (assessments, tracer, archiveView)
         (self.safeguards, self.metrics, self.logLines) = (safeguards, metrics, logLines)
     }
 }
