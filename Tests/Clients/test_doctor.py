@@ -13,7 +13,7 @@ from support.demo import START_SECONDS, Demo, binary, run
 from support.machines import ROOT
 from support.made_cluster import free_ports
 from support.processors import notify, running_processor
-from support.site import must, refused
+from support.site import THREE, SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
 IBAN = "DE89370400440532013000"
@@ -96,6 +96,41 @@ def test_the_troubleshooting_page_quotes_real_messages() -> None:
     quoted.remove("the cluster has no link in test mode")
     assert len(quoted) > 40
     assert [text for text in quoted if text not in sources] == []
+
+
+@pytest.mark.long
+def test_a_node_with_its_own_destination_or_without_an_answer_is_named(tmp_path: Path) -> None:
+    with running_site(tmp_path) as site:
+        cluster = SiteCluster(site, *THREE)
+        first, second, stray = cluster.ports
+        own = cluster.sections["backup"] | {"destination": str(tmp_path / "own")}
+        cluster.configure(cluster.files[2], backup=own)
+        cluster.start()
+
+        def is_split() -> bool:
+            checks = examine(*cluster.asked)
+            split = [it for it in checks["backups"]["findings"] if "not shared" in it["text"]]
+            assert [(it["verdict"], it["nodes"]) for it in split] == [("failed", [stray])]
+            assert f"backup.destination is not shared with {first}, {second}" in split[0]["text"]
+            [copy] = [it for it in checks["key-copy"]["findings"] if stray in it["nodes"]]
+            assert copy["remedy"] == "mend backups first"
+            assert "all nodes: running and ready" in run("doctor", *cluster.asked).stdout
+            return True
+
+        eventually(is_split, within=START_SECONDS)
+        cluster.kill(stray)
+
+        def is_named_once() -> bool:
+            text = run("doctor", *cluster.asked, timeout=300).stdout
+            assert f"{stray}: does not answer" in text
+            assert f"{first}, {second}: running and ready" in text
+            assert "not shared" not in text
+            checks = examine(*cluster.asked)
+            found = [(name, it) for name, check in checks.items() for it in check["findings"]]
+            assert [name for name, it in found if stray in it["nodes"]] == ["nodes"]
+            return True
+
+        eventually(is_named_once, within=START_SECONDS)
 
 
 class LiveNode:
