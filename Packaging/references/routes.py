@@ -1,6 +1,7 @@
 """The reference of the API's routes, from the OpenAPI description."""
 
 import json
+import re
 import subprocess
 import sys
 from typing import Any
@@ -67,6 +68,15 @@ def purpose(operation: Node) -> str:
     return f"{operation['summary']}. {operation.get('description', '')} {links and f'See {links}.'}"
 
 
+def permission(route: str, operation: Node) -> str:
+    """The description has one permission for each route, and permissions.md any second one."""
+    if "x-permission" not in operation:
+        return "a publishable key"
+    page = (ROOT / PAGE).with_name("permissions.md").read_text(encoding="utf-8")
+    more = re.findall(rf"`{route.replace('{id}', ':id')}`[^|\n]* needs (`\w+:\w+`)", page)
+    return " and ".join([f"`{operation['x-permission']}`", *more])
+
+
 def render(text: str, program: str) -> str:
     api = Description()
     groups = api.document["x-tagGroups"]
@@ -79,11 +89,12 @@ def render(text: str, program: str) -> str:
             [
                 f"`{route}`",
                 purpose(it),
-                f"`{it['x-permission']}`" if "x-permission" in it else "a publishable key",
+                permission(route, it),
                 api.parameters(it),
             ]
             for route, it in api.routes(tag)
         ]
         blocks += [f"## {tag}", table(["route", "purpose", "permission", "parameters"], rows)]
         blocks += [block for _, it in api.routes(tag) for block in api.example(it)]
-    return below_mark(text, blocks)
+    # The router calls every second id `part`. Here it has its object's name, as at Stripe.
+    return re.sub(r"(\w+)s/\{part\}", r"\1s/{\1}", below_mark(text, blocks))
