@@ -39,19 +39,28 @@ def generator(name: str, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return importlib.import_module(name)
 
 
-def test_a_key_without_a_row_and_a_row_without_a_key_are_found(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    page = "| `fees.basis_points` | | |\n| `fees.percent` | | |\n| `proxy.*` | | `address` |\n"
+def test_a_key_without_a_meaning_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    page = "| `fees.basis_points` | | |\n| `proxy.*` | | `address` |\n"
     with pytest.raises(SystemExit) as found:
         generator("configuration", monkeypatch).render(page, binary())
-    faults = re.findall(r"(add|remove) (?:a row for )?((?:fees|proxy)\.\w+)", str(found.value))
-    assert faults == [
-        ("add", "fees.fixed_minor_units"),
-        ("remove", "fees.percent"),
-        ("add", "proxy.credentials_file"),
-        ("add", "proxy.bypass"),
+    assert re.findall(r"`((?:fees|proxy)\.\w+)`", str(found.value)) == [
+        "fees.fixed_minor_units",
+        "proxy.credentials_file",
+        "proxy.bypass",
+        "fees.basis_points",
     ]
+
+
+def test_defaults_come_from_the_program_and_a_row_without_a_key_is_dropped(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    configuration = generator("configuration", monkeypatch)
+    page = (ROOT / configuration.PAGE).read_text()
+    keys = r"fees\.basis_points|node\.shards|links\[\]\.answer_timeout|backup\.timeout"
+    stale, count = re.subn(rf"(`(?:{keys})` \| )\w+", r"\g<1>77", page)
+    assert count == 5
+    stale += "| `fees.percent` | 3 | The fee. |\n"
+    assert configuration.render(stale, binary()) == page
 
 
 def test_a_metric_without_a_row_is_found_and_a_row_without_a_metric_is_dropped(
