@@ -112,12 +112,22 @@ def test_a_node_with_its_own_destination_or_without_an_answer_is_named(tmp_path:
             split = [it for it in checks["backups"]["findings"] if "not shared" in it["text"]]
             assert [(it["verdict"], it["nodes"]) for it in split] == [("failed", [stray])]
             assert f"backup.destination is not shared with {first}, {second}" in split[0]["text"]
+            assert "ok" not in [it["verdict"] for it in checks["backups"]["findings"]]
             [copy] = [it for it in checks["key-copy"]["findings"] if stray in it["nodes"]]
             assert copy["remedy"] == "mend backups first"
             assert "all nodes: running and ready" in run("doctor", *cluster.asked).stdout
             return True
 
         eventually(is_split, within=START_SECONDS)
+        eventually(lambda: must("cluster", "drain", stray, *cluster.asked), within=START_SECONDS)
+
+        def remedy_of_drain() -> str:
+            worst = examine(*cluster.asked)["nodes"]["findings"][0]
+            assert (worst["verdict"], worst["nodes"]) == ("warning", [stray])
+            return worst["remedy"]
+
+        undo = eventually(remedy_of_drain, within=START_SECONDS)
+        assert undo.endswith(f"sunny cluster drain {stray} --undo")
         cluster.kill(stray)
 
         def is_named_once() -> bool:
@@ -208,7 +218,9 @@ def test_its_remedies_lead_from_a_faulty_file_to_ready(live: tuple[LiveNode, str
     node.edit(stripe_address, f"http://{wrong_address}")
     node.edit("name: bank\n    mode: live", "name: bank\n    mode: test")
 
-    assert node.remedy("configuration", "unknown key feez") == "did you mean fees?"
+    assert node.remedy("configuration", "unknown key feez") == (
+        "did you mean fees? (restart the node after a change of its file)"
+    )
     node.edit("\nfeez:", "\nfees:")
     assert "journalctl" in node.remedy("nodes", "no node answers")
     node.restart()
@@ -216,7 +228,8 @@ def test_its_remedies_lead_from_a_faulty_file_to_ready(live: tuple[LiveNode, str
     secrets = folder / "stripe.env"
     secrets.write_text("api_key=sk_live_wrong")
     node.follow(node.remedy("credential", "has no credential"), stripe_env=secrets)
-    assert wrong_address in node.remedy("link", "stripe in eu is down")
+    reach = node.remedy("link", "stripe in eu is down")
+    assert "owner eu-1" in reach and wrong_address in reach
     assert "mode: live" in node.remedy("bank", "no bank in live mode")
     node.edit(f"http://{wrong_address}", stripe_address)
     node.edit("name: bank\n    mode: test", "name: bank\n    mode: live")

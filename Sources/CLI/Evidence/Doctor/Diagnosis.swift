@@ -26,6 +26,9 @@ struct Finding: Hashable, Encodable {
     /// The nodes of which it holds; none for the cluster.
     var nodes: [String] = []
 
+    /// Ends a remedy that changes a setting, as a node reads its file only when it starts.
+    static let restart = "in every node.yaml, and restart the nodes"
+
     static func ok(_ text: String) -> Self { Self(verdict: .ok, text: text, remedy: nil) }
 
     static func warning(_ text: String, _ remedy: String) -> Self {
@@ -90,7 +93,9 @@ package struct Diagnosis: Encodable {
             switch reading {
             case .success(let reading): return Entry(topic, reading.findings(of: topic))
             case .failure(let failure) where topic == .nodes:
-                let remedy = "\(failure.remedy) (if it does not start: journalctl -u sunny -n 20)"
+                let start = failure.status == .unavailable ? "it may still be starting; " : ""
+                let remedy =
+                    "\(failure.remedy) (\(start)if it does not start: journalctl -u sunny -n 20)"
                 return Entry(topic, [.failed(Self.text(of: failure), remedy)])
             case .failure, nil: return Entry(topic, [])
             }
@@ -100,11 +105,12 @@ package struct Diagnosis: Encodable {
     }
 
     private static func findings(of file: FileCheck) -> [Finding] {
-        switch file {
+        let restart = " (restart the node after a change of its file)"
+        return switch file {
         case .right(let path, let warnings):
             [.ok("\(path) and the files that it names are right")]
-                + warnings.map { .warning($0, "see docs/reference/configuration.md") }
-        case .wrong(let failure): [.failed(text(of: failure), failure.remedy)]
+                + warnings.map { .warning($0, "see docs/reference/configuration.md" + restart) }
+        case .wrong(let failure): [.failed(text(of: failure), failure.remedy + restart)]
         }
     }
 

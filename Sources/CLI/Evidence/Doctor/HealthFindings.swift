@@ -15,15 +15,26 @@ struct HealthFindings {
     private func findings(of member: ClusterPage.Member) -> [Finding] {
         guard let view = reading.views[member.name] else {
             let remedy =
-                "on its machine: systemctl start sunny; if it stays down, "
+                "it may still be starting, so try again in a few seconds; otherwise, on its "
+                + "machine: systemctl start sunny; if it stays down, "
                 + "sunny doctor --config /etc/sunny/node.yaml"
             return [.failed("does not answer", remedy)]
         }
-        var found = (view.reasons ?? []).map {
-            Finding.failed("is not ready: \($0)", "see docs/operate/troubleshooting.md")
+        var found = (view.reasons ?? []).map { reason in
+            Finding.failed(
+                "not ready: \(reason)",
+                reason.hasPrefix(ReadinessText.noLink)
+                    ? "apply the fix of the check link, below; sunny links list shows every link"
+                    : "see docs/operate/troubleshooting.md")
+        }
+        if member.standing == "draining" {
+            found.append(
+                .warning(
+                    "drained, and so given no shard to lead",
+                    "after the maintenance: sunny cluster drain \(member.name) --undo"))
         }
         if let unfit = member.unfit {
-            found.append(.failed("leads no shard: \(unfit)", "see docs/operate/troubleshooting.md"))
+            found.append(.failed("cannot lead: \(unfit)", "see docs/operate/troubleshooting.md"))
         }
         if let reason = view.archiveAwaited {
             found.append(
@@ -116,7 +127,7 @@ struct HealthFindings {
         return [
             .warning(
                 "the API has no TLS of its own, and a proxy's certificate is not checked",
-                "set listen.https, listen.certificate and listen.key")
+                "set listen.https, listen.certificate and listen.key \(Finding.restart)")
         ]
     }
 
@@ -129,8 +140,7 @@ struct HealthFindings {
     }
 
     private static let noDestination = Finding.failed(
-        "has no backup.destination",
-        "set backup.destination in every node.yaml, and restart the nodes")
+        "backup.destination is not set", "set backup.destination \(Finding.restart)")
 
     /// Nodes that find different logs do not share a destination. The largest group counts as
     /// right, as the one node with a disk of its own may be the leader that writes the log.
@@ -172,18 +182,20 @@ struct HealthFindings {
             return [
                 .failed(
                     "backup.destination cannot be read",
-                    "mount its volume, or correct the bucket's keys; sunny logs has the reason")
+                    "mount its volume, or correct the bucket's keys and restart the node; "
+                        + "sunny logs has the reason")
             ]
         }
         let places = Dictionary(grouping: reading.safeguards.values.filter { $0.backups != nil }) {
             $0.vault.jurisdiction
         }
-        return destinations
-            + places.values.map { pages in
-                let age = BackupCheck.last(among: pages, now: reading.now)?.age
-                return Finding.from(age ?? .failed("no backup was made"), "sunny backup create")
-                    .at(pages.map(\.node))
-            }
+        let ages = places.values.map { pages in
+            let age = BackupCheck.last(among: pages, now: reading.now)?.age
+            return Finding.from(age ?? .failed("no backup was made"), "sunny backup create")
+                .at(pages.map(\.node))
+        }
+        // A recent backup does not make up for a faulty destination.
+        return destinations.isEmpty ? ages : destinations + ages.filter { $0.verdict != .ok }
     }
 
     var keyCopy: [Finding] {
@@ -205,7 +217,8 @@ struct HealthFindings {
                 .failed(
                     "no copy of the present keyring is recorded, and backups need one",
                     isSeenByOthers
-                        ? "other nodes see one: if this lasts, give all the same backup.destination"
+                        ? "other nodes see one: if this lasts, set the same backup.destination "
+                            + Finding.restart
                         : "on a node: sunny backup keyring FOLDER --config /etc/sunny/node.yaml")
             ]
         }

@@ -6,14 +6,12 @@ import Links
 struct MoneyFindings {
     let reading: Reading
 
-    private static let restart = "in every node.yaml, and restart the nodes"
-
     /// Judges the asked node's live links; `HealthFindings.files` compares the others' with them.
     private func withLinks(_ judge: ([SetupPage.Link]) -> [Finding]) -> [Finding] {
         guard let links = reading.setups[reading.cluster.node]?.links else {
             return [Reading.silent]
         }
-        return links.isEmpty ? [.unknown("there is no live link", "add one first")] : judge(links)
+        return links.isEmpty ? [.unknown("there is no live link", "mend link first")] : judge(links)
     }
 
     // MARK: Links
@@ -24,7 +22,7 @@ struct MoneyFindings {
                 .failed(
                     "no link is in live mode",
                     "add one such as {name: stripe, kind: stripe, mode: live} to links "
-                        + Self.restart)
+                        + Finding.restart)
             ]
         }
         guard let regions = reading.links?.regions, !regions.isEmpty else {
@@ -44,19 +42,34 @@ struct MoneyFindings {
             return .failed("\(name) is \(state.standing)", "sunny links undrain \(link.name)")
         }
         if let trouble = LinkTrouble.allCases.first(where: { $0.name == state.trouble }) {
-            let isOfKey = trouble == .noCredential || trouble == .keyRefused
             return .failed(
                 "\(name) is \(state.session) (\(trouble.name))",
-                isOfKey ? Self.setCredential(link) : trouble.remedy)
+                Self.remedy(for: trouble, of: link))
         }
         guard state.session == "up", state.breaker == "closed" else {
-            return .failed(
-                "\(name) is \(state.session), and its circuit breaker is \(state.breaker)",
-                "let the nodes reach \(link.address), or correct the link's address "
-                    + Self.restart)
+            let breaker =
+                state.breaker == "closed" ? "" : ", and its circuit breaker is \(state.breaker)"
+            return .failed("\(name) is \(state.session)\(breaker)", reach(link, from: region.owner))
         }
         let page = link.usesProcessorPage ? "; cards are entered on the processor's page" : ""
         return .ok("\(name) is up\(page)")
+    }
+
+    private static func remedy(for trouble: LinkTrouble, of link: SetupPage.Link) -> String {
+        switch trouble {
+        case .noCredential, .keyRefused: setCredential(link)
+        case .rateLimited, .wrongServerName:
+            "\(trouble.remedy) (change a setting \(Finding.restart))"
+        default: trouble.remedy
+        }
+    }
+
+    /// Only the owner dials, and its file may have another address than the asked node's.
+    private func reach(_ link: SetupPage.Link, from owner: String?) -> String {
+        let dialled = owner.flatMap { reading.setups[$0] }?.links.first { $0.name == link.name }
+        let subject = owner.map { "the link's owner \($0)" } ?? "the link's owner"
+        return "let \(subject) reach \(dialled?.address ?? "the acquirer"), "
+            + "or correct the link's address \(Finding.restart)"
     }
 
     private func warnings(of link: SetupPage.Link) -> [Finding] {
@@ -64,13 +77,15 @@ struct MoneyFindings {
             return [
                 .warning(
                     "\(link.name) goes to \(link.address): a simulator there moves no real money",
-                    "for the real processor, take the link's address out")
+                    "for the real processor, take the link's address out \(Finding.restart)")
             ]
         }
         let seen = reading.safeguards[reading.cluster.node]?.links.first { $0.name == link.name }
         guard seen?.hasTls == false else { return [] }
         return [
-            .warning("\(link.name) has no TLS", "add tls to it, unless a tunnel encrypts its cards")
+            .warning(
+                "\(link.name) has no TLS",
+                "unless a tunnel encrypts its cards, add tls to it \(Finding.restart)")
         ]
     }
 
@@ -187,7 +202,7 @@ struct MoneyFindings {
             guard let trouble = folder.trouble else { return .ok("\(name) can be written") }
             return .failed(
                 "\(name) cannot be used: \(trouble)",
-                "if the path is wrong, correct folder \(restart); otherwise "
+                "if the path is wrong, correct folder \(Finding.restart); otherwise "
                     + "mount the shared volume, then: install -d -o sunny -g sunny -m 2770 "
                     + "\(folder.path){,/in,/out} (the service writes only below /srv/sunny)")
         }
@@ -195,14 +210,14 @@ struct MoneyFindings {
             found.append(
                 .failed(
                     "there is no bank in live mode, so no merchant is paid out",
-                    "add one with mode: live to banks \(restart) (docs/connect/banks.md)"))
+                    "add one with mode: live to banks \(Finding.restart) (docs/connect/banks.md)"))
         }
         for link in setup.links
         where !link.isProcessor && !setup.folders.contains(where: { $0.source == link.name }) {
             found.append(
                 .failed(
                     "\(link.name) has no folder of settlement files, so its money stays pending",
-                    "give the link folder: /srv/sunny/\(link.name) \(restart)"))
+                    "give the link folder: /srv/sunny/\(link.name) \(Finding.restart)"))
         }
         return found
     }
