@@ -115,6 +115,12 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     assert "No break. The sums differ by operators' bookings.\n" in printed
     assert received() == [1099, 2099]
 
+    # The doctor's commands: a start leaves a running node alone, and a restart replaces it.
+    pid = "cat /run/sunny.pid"
+    service = f"{pid}; systemctl start sunny; {pid}; systemctl restart sunny; {pid}"
+    running, started, restarted = network.run(f"ssh eu-3 'set -e; {service}'", after).split()
+    assert running == started != restarted
+
 
 SANDBOX = """
 echo api_key=sk_test_sandbox > stripe.env
