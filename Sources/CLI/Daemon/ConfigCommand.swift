@@ -125,7 +125,8 @@ struct ConfigCheckCommand: ParsableCommand {
         let peers = others.isEmpty ? "" : " with \(others.joined(separator: ", "))"
         let certificate = found.certificateEnd.map { "; its certificate is valid until \($0)" }
         return "\(found.file) is right: node \(found.node) of \(found.cluster) in \(found.region)"
-            + "\(peers), \(found.shards) shards, links \(found.links.joined(separator: ", "))"
+            + "\(peers), \(Plural.text(found.shards, "shard")), "
+            + "links \(found.links.joined(separator: ", "))"
             + (certificate ?? "")
     }
 }

@@ -91,7 +91,7 @@ struct LakeExportCommand: ParsableCommand {
             }
             try exporter.catchUp()
             let done = Done(lake: source.site.place, rows: exporter.tally.rowCount)
-            output.tell(done, "Exported \(done.rows) rows to \(done.lake).")
+            output.tell(done, "Exported \(Plural.text(done.rows, "row")) to \(done.lake).")
         } catch LakeError.conflict {
             throw LakeError.conflict
         } catch {

@@ -22,7 +22,7 @@ struct RestoreTarget {
         static func text(_ reports: [Report]) -> String {
             let dropped = DroppedText.lines(reports.flatMap { $0.dropped ?? [] })
             return reports.map {
-                "\($0.node): \($0.shards) shards, \(ByteProgress.text($0.bytes)), "
+                "\($0.node): \(Plural.text($0.shards, "shard")), \(ByteProgress.text($0.bytes)), "
                     + "as of \($0.restoredTo ?? "-")\n"
             }.joined() + """
                 \(dropped.joined(separator: "\n"))

@@ -115,7 +115,7 @@ struct ClusterSplitCommand: ParsableCommand {
         output.tell(
             Report(splits: begun, shards: page.ranges.count),
             wait
-                ? "the cluster has \(page.ranges.count) shards"
+                ? "the cluster has \(Plural.text(page.ranges.count, "shard"))"
                 : "sunny cluster status shows the progress")
     }
 

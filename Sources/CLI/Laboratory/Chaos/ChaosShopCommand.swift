@@ -144,12 +144,13 @@ struct ChaosShopCommand: ParsableCommand {
                 line.kind, line.order ?? "–", line.fault ?? "–",
                 line.payments.joined(separator: " "))
         }
-        let counts = "\(report.orders) orders, \(report.payments) payments: "
+        let counts =
+            "\(Plural.text(report.orders, "order")), \(Plural.text(report.payments, "payment")): "
         output.tell(
             report,
             report.findings.isEmpty
                 ? counts + "the shop's books are right"
-                : table.text + "\n" + counts + "\(report.findings.count) differences")
+                : table.text + "\n" + counts + Plural.text(report.findings.count, "difference"))
     }
 
     // MARK: The gateway's side
