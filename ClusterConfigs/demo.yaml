@@ -22,7 +22,7 @@ cluster:
 
   # Nodes of the cluster, this one among them. Those with an id are there from the beginning; a node
   # without one joins a cluster that runs, and gets its id there. Once the cluster has begun it
-  # knows its nodes itself (`sunny cluster members`), and this list only says whom to ask first.
+  # knows its nodes itself (`sunny cluster members`), and this list names the peers to ask first.
   nodes:
     - name: eu-1
       # The member's number, from 1. It stays with the data folder: a folder that was lost comes
@@ -51,7 +51,7 @@ cluster:
   upgrade: auto
 
   # Links between nodes are TLS 1.3, and both sides show a certificate. The folder has three files
-  # in PEM: node.crt, node.key (for its owner only) and authority.crt, whom this node trusts. With
+  # in PEM: node.crt, node.key (for its owner only) and authority.crt, which this node trusts. With
   # certificate:, key: and authorities: instead of folder:, each may be anywhere.
   #
   # The certificate's one URI is spiffe://demo/region/eu/node/eu-1. SIGHUP reads the files again; a

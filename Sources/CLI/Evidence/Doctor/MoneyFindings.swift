@@ -167,16 +167,16 @@ struct MoneyFindings {
                 .flatMap(\.notifications).filter { $0.at >= changed }.sorted { $0.at < $1.at }
             // Any stranger can cause a refusal, so one counts only while none was accepted.
             if let last = seen.last(where: { $0.outcome == "acknowledged" }) {
-                return [.ok("one of \(link.name) was accepted at \(last.at)")]
+                return [.ok("a webhook of \(link.name) was accepted at \(last.at)")]
             }
             if let last = seen.last(where: { ["forged", "foreign"].contains($0.outcome) }) {
-                return [.failed("those of \(link.name) are refused as \(last.outcome)", roll)]
+                return [.failed("\(link.name)'s webhooks are refused as \(last.outcome)", roll)]
             }
             let path = used.count == 1 ? used[0].noticePath : "/notices/\(link.name)/acct_…"
             return [
                 .unknown(
-                    "none of \(link.name) was accepted since the nodes started or its credential "
-                        + "changed",
+                    "no webhook of \(link.name) was accepted since the nodes started or its "
+                        + "credential changed",
                     "enter https://YOUR-API\(path) as a webhook at the processor, and make a "
                         + "payment or resend an event")
             ]
