@@ -42,6 +42,8 @@ package struct SimulatedDebitBank: SimulatedProcessor {
     /// The bookings of the present input.
     private var unstated: [ClearingLine] = []
     private var day: CivilDay?
+    /// A day whose statement gave way to the next day's first bookings, and comes a day late.
+    private var owedDay: CivilDay?
 
     package init() {}
 
@@ -74,7 +76,11 @@ package struct SimulatedDebitBank: SimulatedProcessor {
     }
 
     package mutating func onTime(_ turn: inout ProcessorTurn) {
-        // A window of doubt needs the statements of the days that the test clock has skipped.
+        // A window of doubt needs a statement for each day, even one that the test clock skips.
+        if day != turn.today, let owed = owedDay {
+            state(on: owed, turn)
+            owedDay = nil
+        }
         var skipped = max(day ?? turn.today, turn.today.advanced(by: -Self.skippedDayCountMax))
         while skipped < turn.today.advanced(by: -1) {
             state(on: skipped, turn)
@@ -86,7 +92,11 @@ package struct SimulatedDebitBank: SimulatedProcessor {
             if outcome != .pays { undo(place, outcome == .lacksFunds ? "AM04" : "MS03", &turn) }
         }
         // With the day's first bookings, so that a clock that waits for it waits for those too.
-        if day != turn.today { state(on: turn.today.advanced(by: -1), turn) }
+        if day != turn.today {
+            let yesterday = turn.today.advanced(by: -1)
+            if !unstated.isEmpty { owedDay = yesterday }
+            state(on: yesterday, turn)
+        }
         day = turn.today
         state(turn)
     }
