@@ -241,7 +241,7 @@ def test_its_remedies_lead_from_a_faulty_file_to_ready(live: tuple[LiveNode, str
     node.follow(node.remedy("credential", "fails the check credentials"), stripe_env=secrets)
     secrets.write_text("notice_secret=whsec_wrong")
     node.follow(node.remedy("notifications", "no notice secret"), stripe_env=secrets)
-    assert "/notices/stripe" in node.remedy("notifications", "none of stripe", "unknown")
+    assert "/notices/stripe" in node.remedy("notifications", "no webhook of stripe", "unknown")
     node.notify()
     secrets.write_text("notice_secret=whsec_1")
     node.follow(node.remedy("notifications", "refused as forged"), stripe_env=secrets)
