@@ -119,6 +119,7 @@ let core = layer(
         .target(name: "CChecksum"),
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
+        room("Billing", ["Payments", "Primitives"]),
         room("WebWire"),
         room("Connectors", ["Payments", "Primitives", "WebWire"]),
         room("ISO8583", ["Primitives"]),

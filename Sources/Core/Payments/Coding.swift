@@ -9,6 +9,8 @@ package import Primitives
 private let regionalTag: UInt8 = 100
 /// The same for the parts that need the cluster's feature `shopParameters`.
 private let shopTag: UInt8 = 78
+/// The same for `billing`. It is no digit of an id, no small count and no set of a payment's flags.
+private let billingTag: UInt8 = 37
 
 extension ByteWriter {
     /// Writes nothing for nil, so that a card payment keeps its bytes.
@@ -18,6 +20,10 @@ extension ByteWriter {
 
     mutating func writeShopPrefix(_ value: (some BinaryField)?) {
         if let value { fields(shopTag, value) }
+    }
+
+    package mutating func writeBillingPrefix(_ value: (some BinaryField)?) {
+        if let value { fields(billingTag, value) }
     }
 }
 
@@ -37,6 +43,15 @@ extension ByteReader {
     {
         var ahead = self
         guard try ahead.readByte() == shopTag else { return nil }
+        self = ahead
+        return try field(type)
+    }
+
+    package mutating func readBillingPrefix<Value: BinaryField>(_ type: Value.Type)
+        throws(DecodingError) -> Value?
+    {
+        var ahead = self
+        guard try ahead.readByte() == billingTag else { return nil }
         self = ahead
         return try field(type)
     }

@@ -202,6 +202,9 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Setup intents that wait for a processor's page or challenge.
     case processorSetups
 
+    /// Recurring prices, subscriptions, invoices and all that comes with them.
+    case billing
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -236,6 +239,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .processorActs, .breakActions, .refusalReasons: .twentieth
         case .laterMoney, .windowOfDoubt, .derivedKeys, .largeSnapshots: .twentyFirst
         case .cardReferences, .processorSetups: .twentySecond
+        case .billing: .twentyThird
         }
     }
 }

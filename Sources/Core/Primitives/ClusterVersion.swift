@@ -34,7 +34,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let twentieth = ClusterVersion(rawValue: 20)
     public static let twentyFirst = ClusterVersion(rawValue: 21)
     public static let twentySecond = ClusterVersion(rawValue: 22)
-    public static let newest = twentySecond
+    public static let twentyThird = ClusterVersion(rawValue: 23)
+    public static let newest = twentyThird
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }

@@ -60,6 +60,13 @@ extension MerchantRecord {
         case .deviceSale(let sale): sale
         case .money(.sanctions), .money(.adjustment), .offlineSettings, .storedCard, .cardRelease:
             nil
+        case .subscription: nil
+
+        case .invoice, .invoiceItem, .customerTransaction: nil
+
+        case .coupon, .promotionCode, .taxRate, .testClock, .billingSettings: nil
+
+        case .invoiceCounter: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
             .assessments, .identityProvider, .charts, .flags,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
@@ -83,6 +90,13 @@ extension RecordKind {
         case .privacyJob: PrivacyRoutes.redactions
         case .device: DeviceRoutes.devices
         case .deviceSale: DeviceRoutes.sales
+        case .subscription: nil
+
+        case .invoice, .invoiceItem, .customerTransaction: nil
+
+        case .coupon, .promotionCode, .taxRate, .testClock: nil
+
+        case .billingSettings, .invoiceCounter: nil
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,

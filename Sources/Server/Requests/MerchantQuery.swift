@@ -28,6 +28,8 @@ public enum MerchantQuery: Sendable {
     case methods
     /// The offline terms, and the payments that wait. From version 17 on.
     case offline
+    /// From version 23 on.
+    indirect case billing(BillingQuery)
 
     public static func customer(_ id: CustomerID) -> Self { .record(RecordID(.customer, id.stem)) }
     public static func endpoint(_ id: EndpointID) -> Self { .record(RecordID(.endpoint, id.stem)) }
@@ -57,6 +59,7 @@ extension MerchantQuery: BinaryCodable {
         case .offer: writer.fields(70)
         case .methods: writer.fields(115)
         case .offline: writer.fields(135 as UInt8)
+        case .billing(let query): writer.fields(169 as UInt8, query)
         case .catalog(let page): writer.fields(77, page)
         case .lists(let page): writer.fields(213 as UInt8, page)
         }
@@ -78,6 +81,7 @@ extension MerchantQuery: BinaryCodable {
         case 11: self = .search(try reader.field())
         case 13: self = .money(try reader.field())
         case 14: self = .checkout(try reader.field())
+        case 169: self = .billing(try reader.field())
         case 77: self = .catalog(try reader.field())
         case 213: self = .lists(try reader.field())
         case 70: self = .offer

@@ -110,7 +110,11 @@ extension MerchantQuery {
         case (.objects(let records, _), .lists(let page)):
             records.count <= page.limit
                 && records.allSatisfy { $0.kind == page.kind.recordKind && owner.has($0) }
-        case (.noSuchObject, .lists): true
+        case (.noSuchObject, .lists), (.noSuchObject, .billing), (.refused, .billing): true
+        case (.object(let record), .billing): record.map { owner.has($0) } ?? true
+        case (.objects(let records, _), .billing(.list(let page))):
+            records.count <= page.limit
+                && records.allSatisfy { $0.kind == page.kind.kind && owner.has($0) }
         case (.objects(let records, _), .catalog(let page)):
             records.count <= page.limit
                 && records.allSatisfy { $0.kind == page.kind.recordKind && owner.has($0) }
@@ -180,7 +184,7 @@ extension QueryReply {
             let kept = found.cut(query.isBackwards, toByteCount: byteCountMax)
             return .transactions(kept, hasMore: hasMore || kept.count < found.count)
         case .payment, .paymentMethod, .noSuchCursor, .contents, .key, .object, .noSuchObject,
-            .checkout, .offer, .methods, .offline, .report, .failure:
+            .checkout, .offer, .methods, .offline, .report, .refused, .failure:
             return self
         }
     }
@@ -212,8 +216,9 @@ extension MerchantQuery {
         case .checkout(.list(let page)): page.isBefore
         case .catalog(let page): page.isBefore
         case .lists(let page): page.isBefore
+        case .billing(.list(let page)): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .record, .event, .search, .checkout,
-            .console, .offer, .methods, .offline:
+            .console, .offer, .methods, .offline, .billing:
             false
         }
     }

@@ -33,6 +33,8 @@ public enum QueryReply: Sendable {
     case offer(needsProcessorPage: Bool)
     case methods(MethodOffer)
     indirect case offline(OfflineStanding)
+    /// The reason why a preview is impossible.
+    indirect case refused(BillingRefusal)
     case failure(GatewayFailure)
 }
 
@@ -108,6 +110,7 @@ extension QueryReply: BinaryCodable {
         case .offer(let needsProcessorPage): writer.fields(70, needsProcessorPage)
         case .methods(let offer): writer.fields(115, offer)
         case .offline(let standing): writer.fields(135 as UInt8, standing)
+        case .refused(let refusal): writer.fields(169 as UInt8, refusal)
         }
     }
 
@@ -137,6 +140,7 @@ extension QueryReply: BinaryCodable {
         case 11: self = .transactions(try reader.readPage(), hasMore: try reader.field())
         case 12: self = .contents(try reader.field())
         case 13: self = .checkout(try reader.field())
+        case 169: self = .refused(try reader.field())
         case 70: self = .offer(needsProcessorPage: try reader.field())
         case 115: self = .methods(try reader.field())
         case 135: self = .offline(try reader.field())

@@ -8,6 +8,8 @@ public enum APIChange: CaseIterable, Sendable {
     case automaticMethods
     case asynchronousCapture, marketingFeatures
     case releasedHolds, canceledReviews, collectedShipping, invoicePayments, listCounts
+    case itemPeriods, invoiceParents, discountLists
+    case flexibleBilling, discountSources
     case hostedPage
 
     /// The first version with the change, as `YYYYMMDD`.
@@ -18,8 +20,10 @@ public enum APIChange: CaseIterable, Sendable {
         case .latestCharge, .unexpandedRefunds: 2022_11_15
         case .automaticMethods: 2023_08_16
         case .asynchronousCapture, .marketingFeatures: 2024_04_10
-        case .releasedHolds, .canceledReviews, .collectedShipping, .invoicePayments, .listCounts:
+        case .releasedHolds, .canceledReviews, .collectedShipping, .invoicePayments, .listCounts,
+            .itemPeriods, .invoiceParents, .discountLists:
             2025_03_31
+        case .flexibleBilling, .discountSources: 2025_09_30
         case .hostedPage: 2026_03_25
         }
     }
@@ -58,6 +62,19 @@ public enum APIChange: CaseIterable, Sendable {
         case .collectedShipping: "A session has `shipping_details`."
         case .invoicePayments: "A payment intent and a charge have an `invoice` that is null."
         case .listCounts: "A charge's `refunds` has a `total_count`."
+        case .itemPeriods:
+            "A subscription has `current_period_start` and `current_period_end`. Later its items "
+                + "have them."
+        case .invoiceParents:
+            "An invoice has `subscription`, `payment_intent`, `charge` and `tax`, and its lines "
+                + "have `price` and `plan`. Later they have `parent`, `payments` and `pricing`."
+        case .discountLists:
+            "`coupon` and `promotion_code` are parameters, and `discount` a member, beside "
+                + "`discounts`."
+        case .flexibleBilling: "A new subscription's `billing_mode` is `classic` by default."
+        case .discountSources:
+            "A discount and a promotion code have `coupon`. Later it is in `source` and "
+                + "`promotion`."
         case .hostedPage: "A session's `ui_mode` is `hosted`, not `hosted_page`."
         }
     }

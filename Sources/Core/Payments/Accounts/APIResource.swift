@@ -11,6 +11,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case reportRuns
     case privacy
     case devices
+    case subscriptions, invoices, coupons, promotionCodes, taxRates, customerPortal, testClocks
 
     public var name: String { row.name }
     /// The version of the cluster from which it can be granted.
@@ -41,6 +42,13 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .reportRuns: ("report_runs", .reports)
         case .privacy: ("privacy", .privacy)
         case .devices: ("devices", .devices)
+        case .subscriptions: ("subscriptions", .billing)
+        case .invoices: ("invoices", .billing)
+        case .coupons: ("coupons", .billing)
+        case .promotionCodes: ("promotion_codes", .billing)
+        case .taxRates: ("tax_rates", .billing)
+        case .customerPortal: ("customer_portal", .billing)
+        case .testClocks: ("test_clocks", .billing)
         }
     }
 }

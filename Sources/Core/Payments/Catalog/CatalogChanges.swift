@@ -42,6 +42,7 @@ public struct PriceUpdate: Hashable, Sendable {
 public struct NewPrice: Hashable, Sendable {
     public let currency: Currency
     public let unitAmount: DecimalAmount
+    public var recurring: Recurrence?
     public var details = PriceUpdate()
 
     public init(_ unitAmount: DecimalAmount, _ currency: Currency) {
@@ -98,9 +99,13 @@ extension PriceUpdate: BinaryCodable {
 }
 
 extension NewPrice: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.fields(currency, unitAmount, details) }
+    public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(recurring)
+        writer.fields(currency, unitAmount, details)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        recurring = try reader.readBillingPrefix(Recurrence.self)
         currency = try reader.field()
         unitAmount = try reader.field()
         details = try reader.field()

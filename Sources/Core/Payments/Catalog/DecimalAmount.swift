@@ -47,6 +47,10 @@ public struct DecimalAmount: Hashable, Sendable, CustomStringConvertible {
     /// Nil for an amount with a fraction.
     public var minorUnits: Int64? { fraction == 0 ? whole : nil }
 
+    /// Whole minor units, and the rest in `partCount`ths of one, for arithmetic without rounding.
+    public var parts: (whole: Int64, fraction: Int64) { (whole, fraction) }
+    public static var partCount: Int64 { scale }
+
     /// Without zeros at the end of its fraction.
     public var description: String {
         guard fraction > 0 else { return "\(whole)" }

@@ -6,8 +6,8 @@ public enum PriceKind: ObjectKind {
 
 public typealias PriceID = ObjectID<PriceKind>
 
-/// The cost of one unit of a product in a single purchase. Amount, currency and product never
-/// change.
+/// The cost of one unit of a product in a single purchase, or for a period. Amount, currency,
+/// product and period never change.
 public struct Price: Hashable, Sendable {
     /// Only shown: the gateway computes no taxes.
     public enum TaxBehavior: String, CaseIterable, Sendable, BinaryCodable {
@@ -21,6 +21,8 @@ public struct Price: Hashable, Sendable {
     public let productStem: IdentifierStem
     public let currency: Currency
     public let unitAmount: DecimalAmount
+    /// From version 23 of the cluster on.
+    public let recurring: Recurrence?
     public private(set) var version: UInt64 = 1
     public private(set) var isActive = true
     public private(set) var lookupKey: String?
@@ -31,7 +33,7 @@ public struct Price: Hashable, Sendable {
     public init(_ new: NewPrice, id: PriceID, of product: Product, at now: Timestamp) {
         (self.id, owner, created) = (id, product.owner, now)
         (self.product, productStem) = (product.id, product.stem)
-        (currency, unitAmount) = (new.currency, new.unitAmount)
+        (currency, unitAmount, recurring) = (new.currency, new.unitAmount, new.recurring)
         take(new.details)
     }
 
@@ -73,6 +75,7 @@ extension Price: StoredRecord {
     }
 
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(recurring)
         writer.fields(id, owner, created, product)
         writer.fields(productStem, currency, unitAmount, version)
         writer.fields(isActive, lookupKey, nickname, metadata)
@@ -80,6 +83,7 @@ extension Price: StoredRecord {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        recurring = try reader.readBillingPrefix(Recurrence.self)
         id = try reader.field()
         owner = try reader.field()
         created = try reader.field()

@@ -19,6 +19,7 @@ public struct Customer: Hashable, Sendable {
         /// The card for invoices, and for payments that name none.
         public var defaultMethod: PaymentMethodID?
         public var profile = CustomerProfile()
+        public var billing = CustomerBilling()
 
         public init() {}
     }
@@ -63,6 +64,8 @@ public struct CustomerUpdate: Hashable, Sendable {
     public var metadata = MetadataUpdate.none
     public var defaultMethod = FieldUpdate<PaymentMethodID>.keep
     public var profile = CustomerProfile.Update()
+    /// The billing engine applies it. From version 23 of the cluster on.
+    public var billing = CustomerBillingUpdate()
 
     public init() {}
 
@@ -84,6 +87,7 @@ extension Customer.Details: BinaryCodable {
         var personal = ByteWriter()
         personal.fields(contact, shipping, description)
         personal.writeShopPrefix(profile == CustomerProfile() ? nil : profile)
+        personal.writeBillingPrefix(billing == CustomerBilling() ? nil : billing)
         writer.fields(personal.bytes, metadata, defaultMethod)
     }
 
@@ -94,6 +98,9 @@ extension Customer.Details: BinaryCodable {
         description = try personal.field()
         if personal.remainingCount > 0 {
             profile = try personal.readShopPrefix(CustomerProfile.self) ?? CustomerProfile()
+        }
+        if personal.remainingCount > 0 {
+            billing = try personal.readBillingPrefix(CustomerBilling.self) ?? billing
         }
         try personal.finish()
         metadata = try reader.readMetadata()
@@ -120,12 +127,14 @@ extension Customer: BinaryCodable {
 extension CustomerUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // The first form begins with the number of changes of the contact, which is below ten.
+        writer.writeBillingPrefix(billing == CustomerBillingUpdate() ? nil : billing)
         writer.writeShopPrefix(profile == CustomerProfile.Update() ? nil : profile)
         writer.fields(contact, shipping, description, metadata)
         writer.fields(defaultMethod)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        billing = try reader.readBillingPrefix(CustomerBillingUpdate.self) ?? billing
         profile = try reader.readShopPrefix(CustomerProfile.Update.self) ?? profile
         contact = try reader.field()
         shipping = try reader.field()

@@ -46,6 +46,23 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case reviewClosed
     case productCreated = 176
     case productUpdated, productDeleted, priceCreated, priceUpdated
+    /// These need version 23 of the cluster.
+    case subscriptionCreated = 181
+    case subscriptionUpdated, subscriptionDeleted, trialWillEnd, subscriptionPaused
+    case subscriptionResumed
+    case invoiceCreated, invoiceUpdated, invoiceDeleted, invoiceFinalized, invoicePaid
+    case invoicePaymentSucceeded, invoicePaymentFailed, invoiceActionRequired, invoiceVoided
+    case invoiceUncollectible
+    /// Its record is the invoice.
+    case invoicePaymentPaid
+    case invoiceItemCreated, invoiceItemDeleted, couponCreated, couponUpdated, couponDeleted
+    case promotionCodeCreated, promotionCodeUpdated, taxRateCreated, taxRateUpdated
+    /// Their record is a copy of the customer, subscription or invoice with only that discount.
+    case discountCreated, discountDeleted
+    /// Their record is the price.
+    case planCreated, planUpdated
+    case clockCreated, clockAdvancing, clockReady, clockDeleted
+    case portalConfigurationCreated, portalConfigurationUpdated, portalSessionCreated
     case reportSucceeded = 221
     case reportFailed
     case redactionCreated = 234
@@ -133,6 +150,43 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .productDeleted: ("product.deleted", .record, .deletion)
         case .priceCreated: ("price.created", .record, .state)
         case .priceUpdated: ("price.updated", .record, .change)
+        case .subscriptionCreated: ("customer.subscription.created", .record, .state)
+        case .subscriptionUpdated: ("customer.subscription.updated", .record, .change)
+        case .subscriptionDeleted: ("customer.subscription.deleted", .record, .state)
+        case .trialWillEnd: ("customer.subscription.trial_will_end", .record, .state)
+        case .subscriptionPaused: ("customer.subscription.paused", .record, .state)
+        case .subscriptionResumed: ("customer.subscription.resumed", .record, .state)
+        case .invoiceCreated: ("invoice.created", .record, .state)
+        case .invoiceUpdated: ("invoice.updated", .record, .change)
+        case .invoiceDeleted: ("invoice.deleted", .record, .deletion)
+        case .invoiceFinalized: ("invoice.finalized", .record, .state)
+        case .invoicePaid: ("invoice.paid", .record, .state)
+        case .invoicePaymentSucceeded: ("invoice.payment_succeeded", .record, .state)
+        case .invoicePaymentFailed: ("invoice.payment_failed", .record, .state)
+        case .invoiceActionRequired: ("invoice.payment_action_required", .record, .state)
+        case .invoiceVoided: ("invoice.voided", .record, .state)
+        case .invoiceUncollectible: ("invoice.marked_uncollectible", .record, .state)
+        case .invoicePaymentPaid: ("invoice_payment.paid", .record, .state)
+        case .invoiceItemCreated: ("invoiceitem.created", .record, .state)
+        case .invoiceItemDeleted: ("invoiceitem.deleted", .record, .deletion)
+        case .couponCreated: ("coupon.created", .record, .state)
+        case .couponUpdated: ("coupon.updated", .record, .change)
+        case .couponDeleted: ("coupon.deleted", .record, .deletion)
+        case .promotionCodeCreated: ("promotion_code.created", .record, .state)
+        case .promotionCodeUpdated: ("promotion_code.updated", .record, .change)
+        case .taxRateCreated: ("tax_rate.created", .record, .state)
+        case .taxRateUpdated: ("tax_rate.updated", .record, .change)
+        case .discountCreated: ("customer.discount.created", .record, .state)
+        case .discountDeleted: ("customer.discount.deleted", .record, .state)
+        case .planCreated: ("plan.created", .record, .state)
+        case .planUpdated: ("plan.updated", .record, .change)
+        case .clockCreated: ("test_helpers.test_clock.created", .record, .state)
+        case .clockAdvancing: ("test_helpers.test_clock.advancing", .record, .state)
+        case .clockReady: ("test_helpers.test_clock.ready", .record, .state)
+        case .clockDeleted: ("test_helpers.test_clock.deleted", .record, .deletion)
+        case .portalConfigurationCreated: ("billing_portal.configuration.created", .record, .state)
+        case .portalConfigurationUpdated: ("billing_portal.configuration.updated", .record, .change)
+        case .portalSessionCreated: ("billing_portal.session.created", .record, .state)
         case .reportSucceeded: ("reporting.report_run.succeeded", .record, .state)
         case .reportFailed: ("reporting.report_run.failed", .record, .state)
         case .redactionCreated: ("privacy.redaction_job.created", .record, .state)

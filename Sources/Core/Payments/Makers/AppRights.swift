@@ -53,6 +53,22 @@ extension EventType {
         case .redactionCreated, .redactionReady, .redactionFailed, .redactionSucceeded,
             .redactionCanceled:
             .privacy
+        case .subscriptionCreated, .subscriptionUpdated, .subscriptionDeleted, .trialWillEnd,
+            .subscriptionPaused, .subscriptionResumed:
+            .subscriptions
+        case .invoiceCreated, .invoiceUpdated, .invoiceDeleted, .invoiceFinalized, .invoicePaid,
+            .invoicePaymentSucceeded, .invoicePaymentFailed, .invoiceActionRequired,
+            .invoiceVoided, .invoiceUncollectible, .invoicePaymentPaid, .invoiceItemCreated,
+            .invoiceItemDeleted:
+            .invoices
+        case .couponCreated, .couponUpdated, .couponDeleted, .discountCreated, .discountDeleted:
+            .coupons
+        case .promotionCodeCreated, .promotionCodeUpdated: .promotionCodes
+        case .taxRateCreated, .taxRateUpdated: .taxRates
+        case .planCreated, .planUpdated: .prices
+        case .clockCreated, .clockAdvancing, .clockReady, .clockDeleted: .testClocks
+        case .portalConfigurationCreated, .portalConfigurationUpdated, .portalSessionCreated:
+            .customerPortal
         }
     }
 }

@@ -174,6 +174,7 @@ extension TermsDetails: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(invoice)
         writer.writeRegionalPrefix(methods)
         if let receiptOrigin { writer.fields(Flag.hasReceipts, receiptOrigin) }
         if let challengeRequest { writer.fields(Flag.challenged, challengeRequest.rawValue) }
@@ -203,6 +204,7 @@ extension TermsDetails: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
+        let invoice = try reader.readBillingPrefix(InvoiceID.self)
         let methods = try reader.readRegionalPrefix(MethodTerms.self)
         var (flags, judgement) = (try reader.readByte(), Judgement.none)
         var receiptOrigin: String?
@@ -235,7 +237,7 @@ extension TermsDetails: BinaryCodable {
             statementText: try reader.field(),
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
         self.judgement = judgement
-        self.methods = methods
+        (self.methods, self.invoice) = (methods, invoice)
         self.receiptOrigin = receiptOrigin
         self.confirmsManually = confirmsManually
         self.challengeRequest = challengeRequest

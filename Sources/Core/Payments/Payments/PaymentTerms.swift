@@ -99,6 +99,8 @@ public struct TermsDetails: Hashable, Sendable {
     public package(set) var receiptOrigin: String?
     /// The kinds of methods that may pay; nil for cards alone. From version 12 on.
     public package(set) var methods: MethodTerms?
+    /// The invoice that it pays. From version 23 on.
+    public package(set) var invoice: InvoiceID?
 
     public init(
         capturesAsynchronously: Bool = false, automaticMethods: AutomaticMethods? = nil,

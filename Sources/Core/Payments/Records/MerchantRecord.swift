@@ -35,6 +35,16 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case offlineSettings(OfflineSettings)
     indirect case storedCard(StoredCardEntry)
     indirect case cardRelease(CardRelease)
+    indirect case subscription(Subscription)
+    indirect case invoice(Invoice)
+    indirect case invoiceItem(InvoiceItem)
+    indirect case customerTransaction(CustomerTransaction)
+    indirect case coupon(Coupon)
+    indirect case promotionCode(PromotionCode)
+    indirect case taxRate(TaxRate)
+    indirect case testClock(TestClock)
+    indirect case billingSettings(BillingSettings)
+    indirect case invoiceCounter(InvoiceCounter)
 
     func accept<Visitor: RecordVisitor>(_ visitor: Visitor) -> Visitor.Answer {
         switch self {
@@ -76,6 +86,16 @@ public enum MerchantRecord: Hashable, Sendable {
         case .offlineSettings(let record): visitor.visit(record) { .offlineSettings($0) }
         case .storedCard(let record): visitor.visit(record) { .storedCard($0) }
         case .cardRelease(let record): visitor.visit(record) { .cardRelease($0) }
+        case .subscription(let record): visitor.visit(record) { .subscription($0) }
+        case .invoice(let record): visitor.visit(record) { .invoice($0) }
+        case .invoiceItem(let record): visitor.visit(record) { .invoiceItem($0) }
+        case .customerTransaction(let record): visitor.visit(record) { .customerTransaction($0) }
+        case .coupon(let record): visitor.visit(record) { .coupon($0) }
+        case .promotionCode(let record): visitor.visit(record) { .promotionCode($0) }
+        case .taxRate(let record): visitor.visit(record) { .taxRate($0) }
+        case .testClock(let record): visitor.visit(record) { .testClock($0) }
+        case .billingSettings(let record): visitor.visit(record) { .billingSettings($0) }
+        case .invoiceCounter(let record): visitor.visit(record) { .invoiceCounter($0) }
         }
     }
 }
@@ -114,6 +134,16 @@ extension MerchantRecord: BinaryCodable {
         case .offlineSettings(let record): writer.fields(record)
         case .storedCard(let record): writer.fields(record)
         case .cardRelease(let record): writer.fields(record)
+        case .subscription(let record): writer.fields(record)
+        case .invoice(let record): writer.fields(record)
+        case .invoiceItem(let record): writer.fields(record)
+        case .customerTransaction(let record): writer.fields(record)
+        case .coupon(let record): writer.fields(record)
+        case .promotionCode(let record): writer.fields(record)
+        case .taxRate(let record): writer.fields(record)
+        case .testClock(let record): writer.fields(record)
+        case .billingSettings(let record): writer.fields(record)
+        case .invoiceCounter(let record): writer.fields(record)
         }
     }
 
@@ -151,6 +181,16 @@ extension MerchantRecord: BinaryCodable {
         case .offlineSettings: self = .offlineSettings(try reader.field())
         case .storedCard: self = .storedCard(try reader.field())
         case .cardRelease: self = .cardRelease(try reader.field())
+        case .subscription: self = .subscription(try reader.field())
+        case .invoice: self = .invoice(try reader.field())
+        case .invoiceItem: self = .invoiceItem(try reader.field())
+        case .customerTransaction: self = .customerTransaction(try reader.field())
+        case .coupon: self = .coupon(try reader.field())
+        case .promotionCode: self = .promotionCode(try reader.field())
+        case .taxRate: self = .taxRate(try reader.field())
+        case .testClock: self = .testClock(try reader.field())
+        case .billingSettings: self = .billingSettings(try reader.field())
+        case .invoiceCounter: self = .invoiceCounter(try reader.field())
         case nil: throw .invalid(what: "record", offset: start)
         }
     }

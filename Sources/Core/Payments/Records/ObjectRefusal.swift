@@ -37,6 +37,8 @@ public enum ObjectRefusal: Hashable, Sendable {
     indirect case cardNumber(field: String)
     /// From version 22 on.
     indirect case storedCard(StoredCardRefusal)
+    /// From version 23 on.
+    indirect case billing(BillingRefusal)
 }
 
 /// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
@@ -76,6 +78,7 @@ extension ObjectRefusal: BinaryCodable {
         case .law(let rule): writer.fields(204 as UInt8, rule)
         case .cardNumber(let field): writer.fields(100, field)
         case .storedCard(let refusal): writer.fields(66, refusal)
+        case .billing(let refusal): writer.fields(169 as UInt8, refusal)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
         case .order(let refusal): writer.fields(80, refusal)
@@ -110,6 +113,7 @@ extension ObjectRefusal: BinaryCodable {
         case 235: self = .privacy(try reader.field())
         case 204: self = .law(try reader.field())
         case 100: self = .cardNumber(field: try reader.field())
+        case 169: self = .billing(try reader.field())
         case 66: self = .storedCard(try reader.field())
         case let tag:
             guard let kind = RecordKind(tag: tag, in: { $0.missing }) else {

@@ -40,6 +40,9 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case device = 152
     case deviceSale = 153
     case adjustment = 154
+    case subscription = 170
+    case invoice, invoiceItem, customerTransaction, coupon, promotionCode, taxRate, testClock
+    case billingSettings, invoiceCounter
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -113,6 +116,22 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .storedCard, .cardRelease:
             RecordSchema(.init(record: rawValue), needs: .cardReferences)
         case .credentialBook: RecordSchema(.init(record: 65), needs: .processors)
+        case .subscription, .invoice, .invoiceItem, .customerTransaction, .testClock:
+            RecordSchema(.init(record: rawValue, query: rawValue), needs: .billing)
+        case .coupon:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue), needs: .billing,
+                created: .couponCreated, updated: .couponUpdated, deleted: .couponDeleted)
+        case .promotionCode:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue), needs: .billing,
+                created: .promotionCodeCreated, updated: .promotionCodeUpdated)
+        case .taxRate:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue), needs: .billing,
+                created: .taxRateCreated, updated: .taxRateUpdated)
+        case .billingSettings, .invoiceCounter:
+            RecordSchema(.init(record: rawValue), needs: .billing)
         }
     }
 
@@ -185,6 +204,30 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             .init(
                 .followsMerchant, .carried, .forever(because: "until it is done"), .noPerson,
                 .absent)
+        case .subscription:
+            .init(
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
+                .erased(.objects, object: "subscription", prefix: "sub_"), .searched)
+        case .invoice:
+            .init(
+                .followsMerchant, .replayed, .period(.personalData, .intents),
+                .erased(.objects, object: "invoice", prefix: "in_"), .searched)
+        case .invoiceItem:
+            .init(
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
+                .erased(.objects, object: "invoiceitem", prefix: "ii_"), .searched)
+        case .customerTransaction:
+            .init(
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
+                .erased(.objects, object: "customer_balance_transaction", prefix: "cbtxn_"),
+                .searched)
+        case .coupon, .promotionCode, .taxRate, .testClock:
+            .init(.followsMerchant, .replayed, catalog, .noPerson, .searched)
+        case .billingSettings: .init(.followsMerchant, .carried, setting, .noPerson, .searched)
+        case .invoiceCounter:
+            .init(
+                .followsMerchant, .rebuilt(from: "its invoices"), .forever(because: "a position"),
+                .noPerson, .absent)
         case .balance:
             .init(
                 .followsMerchant, .rebuilt(from: "the books"), .forever(because: "has no row"),

@@ -16,7 +16,7 @@ package enum Lane: Hashable, Comparable, Sendable {
     case treasury
     /// A payment and its Checkout session, also before the payment exists.
     case payment(PaymentID)
-    /// A customer, the set of its cards, and the beginning of its setups.
+    /// A customer, the set of its cards, the beginning of its setups, and all its billing.
     case customer(CustomerID)
     /// Any other record: a card, a setup intent with its session, a product with its prices, a
     /// lookup key.
@@ -43,6 +43,10 @@ package enum Lane: Hashable, Comparable, Sendable {
         case .money: self = .treasury
         case .device(let device): self = .device(device.id)
         case .deviceSale(let sale): self = .device(sale.facts.device)
+        case .subscription(let one): self = .customer(one.customer)
+        case .invoice(let one): self = .customer(one.customer)
+        case .invoiceItem(let one): self = .customer(one.customer)
+        case .customerTransaction(let one): self = .customer(one.customer)
         case .price(let price): self = .product(price.product, of: price.owner)
         case .checkout(.session(let session)):
             self = session.setup.map { .setup($0) } ?? .payment(PaymentID(stem: session.intent))

@@ -23,13 +23,19 @@ final class Participants {
         _ payment: Payment, and own: (any PaymentParticipant)? = nil, in shard: ShardGateway
     ) -> Participants? {
         var members: [any PaymentParticipant] = own.map { [$0] } ?? []
+        if payment.terms.details.invoice != nil, let one = shard.billing?.participant {
+            members.append(one)
+        }
         for one in standing where one.takesPart(in: payment, of: shard) { members.append(one) }
         return members.isEmpty ? nil : Participants(members, shard)
     }
 
     /// Whether one of them needs a step after another holder of the payment's lane.
     static func follow(_ payment: Payment, in shard: ShardGateway) -> Bool {
-        standing.contains { $0.takesPart(in: payment, of: shard) && $0.followsOthers(on: payment) }
+        payment.terms.details.invoice != nil
+            || standing.contains {
+                $0.takesPart(in: payment, of: shard) && $0.followsOthers(on: payment)
+            }
     }
 
     /// Takes the lanes of a command, and has it checked.

@@ -39,7 +39,18 @@ package protocol StoredCardRole: ShardService {
     func releasingCards(of owner: MerchantMode, _ customer: CustomerID?) async -> [ShardEvent]
 }
 
+/// The service of subscriptions and invoices.
+package protocol BillingRole: ShardService {
+    /// Joins every step of an invoice's payment.
+    nonisolated var participant: any PaymentParticipant { get }
+    /// Runs a command that the gateway leaves to it; nil for any other.
+    func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply?
+    func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply
+}
+
 extension ShardGateway {
+    /// Nil outside the term.
+    package nonisolated var billing: (any BillingRole)? { services.first((any BillingRole).self) }
     /// Nil outside the term.
     nonisolated var storedCards: (any StoredCardRole)? { services.first((any StoredCardRole).self) }
 

@@ -197,6 +197,8 @@ package actor MerchantActor: LoopActor {
             return await ProofUse(use: use, start: start, end: end).store(under: key, in: shard)
         case .storedCard(let command):
             return await shard.storedCards?.run(command, in: context) ?? .failure(.unavailable)
+        case .billing:
+            return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
         case .money(let command): return await passToTreasury(command, request, key)
         }
         return await context.commit(change)

@@ -92,6 +92,19 @@ package struct APIError: Error, Sendable {
                 + "the `number` of a card; remove it and try again.", param: param)
     }
 
+    init(_ refusal: BillingRefusal) {
+        let (status, kind): (Int, Kind) =
+            switch refusal.kind {
+            case .invalid: (400, .invalidRequest)
+            case .missing: (404, .invalidRequest)
+            case .unpaid: (402, .cardError)
+            case .busy: (429, .invalidRequest)
+            }
+        self.init(
+            status: status, kind: kind, code: refusal.code, message: refusal.message,
+            param: refusal.param)
+    }
+
     /// Caller's text that is fit to be repeated in a message: printable, and not endless.
     static func shown(_ text: String) -> String {
         var scalars = String.UnicodeScalarView()

@@ -181,6 +181,7 @@ extension CommandDraft {
         case .storedCard(let refusal): return APIError(refusal)
         case .privacy(let refusal): return APIError(refusal)
         case .catalog(let refusal): return error(for: refusal)
+        case .billing(let refusal): return APIError(refusal)
         case .unserved(let reason): return APIError(reason)
         case .law(let rule): return APIError(unmet: rule)
         case .cardNumber(let field):

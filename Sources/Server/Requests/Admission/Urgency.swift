@@ -20,9 +20,10 @@ package enum Urgency: Int, CaseIterable, Sendable {
 
     package init(_ query: MerchantQuery) {
         switch query {
-        case .payments, .objects, .parts, .events, .search, .lists, .catalog: self = .list
+        case .payments, .objects, .parts, .events, .search, .lists, .catalog, .billing(.list):
+            self = .list
         case .payment, .paymentMethod, .key, .account, .record, .event, .console, .money, .checkout,
-            .offer, .methods, .offline:
+            .offer, .methods, .offline, .billing:
             self = .payment
         }
     }

@@ -23,6 +23,7 @@ public indirect enum ObjectCommand: Sendable {
     case rules(RuleChange)
     case lists(ValueListChange)
     case catalog(CatalogCommand)
+    case billing(BillingCommand)
     case device(DeviceCommand)
     case oauth(OAuthClientID, OAuthChange)
     /// One use of a proof or an assertion, which the request's claim names.
@@ -57,6 +58,7 @@ extension ObjectCommand {
         case .rules(let change): writer.fields(50, change)
         case .lists(let change): writer.fields(211 as UInt8, change)
         case .catalog(let command): writer.fields(74, command)
+        case .billing(let command): writer.fields(169 as UInt8, command)
         case .oauth(let client, let change): writer.fields(195 as UInt8, client, change)
         case .spend(let use, let start, let end): writer.fields(196 as UInt8, use, start, end)
         case .device(let command):
@@ -89,6 +91,7 @@ extension ObjectCommand {
         case 13: self = .money(try reader.field())
         case 50: self = .rules(try reader.field())
         case 211: self = .lists(try reader.field())
+        case 169: self = .billing(try reader.field())
         case 74: self = .catalog(try reader.field())
         case 195: self = .oauth(try reader.field(), try reader.field())
         case 152: self = .device(try DeviceCommand(from: &reader))

@@ -1,0 +1,133 @@
+public import Payments
+public import Primitives
+
+// The engine's inputs and results. It reads records through `BillingContext`, and names those that
+// it lacks; the shell then loads them, and asks again:
+//
+//   input, context ─▶ decide ─┬─▶ needs ─▶ load ─▶ again
+//                             ├─▶ refused
+//                             └─▶ decision ─▶ one entry ─▶ directive
+
+public enum BillingInput: Sendable {
+    case command(BillingCommand)
+    /// The timer of a subscription or an invoice. It does at most one step, and nothing before its
+    /// time. With `until`, a test clock does the step at its own time, if that is no later.
+    case due(RecordID, until: Timestamp? = nil)
+    /// The newest state of an invoice's payment. It may be repeated.
+    case payment(InvoiceID, CollectionProgress)
+    /// The attempt of a directive cannot be made, and counts as failed.
+    case attemptRefused(InvoiceID)
+    /// A restore's original may have charged the invoice.
+    case hold(InvoiceID)
+    /// A payment that a restore has adopted pays the invoice, in place of its own.
+    case adopt(InvoiceID, PaymentID, amount: Int64)
+    /// Stores and tells this new or next version of a customer, with the update applied.
+    case customer(Customer, CustomerBillingUpdate)
+    /// Ends the subscriptions and timers of a customer, whose deletion the same entry stores.
+    case customerDeleted(CustomerID)
+}
+
+/// The state of an invoice's payment, as far as the invoice depends on it.
+public struct CollectionProgress: Hashable, Sendable {
+    public enum State: Hashable, Sendable {
+        case untried
+        /// An attempt's outcome is unknown, or a processor waits for the payer.
+        case pending
+        /// A debit was ordered, and takes days. Its subscription is active meanwhile.
+        case debiting
+        /// The payer has to pass a challenge. `isPending` if a processor may then charge unasked.
+        case challenged(isPending: Bool)
+        /// `isFinal` for the declines that wait for another card.
+        case failed(isFinal: Bool, needsAuthentication: Bool)
+        case succeeded(amount: Int64)
+        case canceled
+    }
+
+    public var state: State
+    /// The payment's version.
+    public var version: UInt64
+    /// Of the newest attempt.
+    public var method: PaymentMethodID?
+    /// Whether this step begins the attempt of a directive, and not one of the payer or the API.
+    public var isDirected = false
+
+    public init(_ state: State, version: UInt64, method: PaymentMethodID? = nil) {
+        (self.state, self.version, self.method) = (state, version, method)
+    }
+}
+
+/// A row that a decision depends on. The shell gives only the owner's.
+public enum BillingNeed: Hashable, Sendable {
+    case record(RecordID)
+    case product(ProductID)
+    case coupon(id: String)
+    case settings
+}
+
+public struct BillingContext: Sendable {
+    public let owner: MerchantMode
+    /// By the clock of the mode. For a customer with a test clock the engine takes that one's time.
+    public let now: Timestamp
+    /// The source of a command's new ids: the same for its retry in a restored cluster. The ids of
+    /// a renewal follow from its subscription and period alone.
+    public let seed: [UInt8]
+    /// Random. The secrets of invoices follow from it.
+    public let entropy: [UInt8]
+    /// SHA-256, by which ids and secrets are derived.
+    public let digest: @Sendable ([UInt8]) -> [UInt8]
+    /// The rows that were loaded, also deleted ones; nil for one that does not exist.
+    public var rows: [BillingNeed: MerchantRecord?] = [:]
+
+    public init(
+        owner: MerchantMode, now: Timestamp, seed: [UInt8], entropy: [UInt8],
+        digest: @escaping @Sendable ([UInt8]) -> [UInt8]
+    ) {
+        self.digest = digest
+        (self.owner, self.now, self.seed, self.entropy) = (owner, now, seed, entropy)
+    }
+}
+
+public enum BillingStop: Error, Sendable {
+    case needs([BillingNeed])
+    case refused(BillingRefusal)
+}
+
+public struct BillingDecision: Sendable {
+    public enum Fact: Sendable {
+        /// A record's next version; at most one for each record.
+        case store(MerchantRecord, told: EventType?)
+        /// An event with a copy. That of a finalized invoice comes after the invoice's `store`.
+        case tell(MerchantRecord, EventType)
+    }
+
+    /// Work outside the entry. Its invoice stays due until it is done, so any leader repeats it.
+    public enum Directive: Hashable, Sendable {
+        case attempt(AttemptPlan)
+        case cancelPayment(PaymentID, of: InvoiceID)
+        /// Give the engine the payment's newest state.
+        case followPayment(PaymentID, of: InvoiceID)
+    }
+
+    /// In the order of their events.
+    public var facts: [Fact] = []
+    /// The answer to a command.
+    public var shown: MerchantRecord?
+    /// The payment that the entry creates, unconfirmed, for the one invoice that it finalizes.
+    public var payment: (id: PaymentID, terms: PaymentTerms)?
+    /// The invoice whose requested attempt a command's answer waits for.
+    public var awaited: InvoiceID?
+    /// Only for `due`, and then without facts.
+    public var directive: Directive?
+
+    public init() {}
+}
+
+/// An attempt to collect an invoice.
+public struct AttemptPlan: Hashable, Sendable {
+    public let invoice: InvoiceID
+    public let payment: PaymentID
+    public let method: PaymentMethodID
+    public let isOffSession: Bool
+    /// False for one that the merchant has requested.
+    public let isAutomatic: Bool
+}

@@ -1,0 +1,92 @@
+public import Primitives
+
+/// A customer's part in billing. From version 23 of the cluster on.
+public struct CustomerBilling: Hashable, Sendable {
+    public enum TaxExemption: String, CaseIterable, Sendable, BinaryCodable {
+        case none, exempt, reverse
+    }
+
+    /// Of its balance and all its subscriptions; nil until the first of them.
+    public var currency: Currency?
+    /// Negative for credit. It is applied to the next invoice that is finalized.
+    public var balance: Int64 = 0
+    /// Whether the last automatic attempt has failed.
+    public var isDelinquent = false
+    /// Whether an invoice has ever been paid with money.
+    public var hasPaid = false
+    public var discount: Discount?
+    public var taxExemption = TaxExemption.none
+    public var footer: String?
+    public var customFields: Metadata = []
+    public var testClock: TestClockID?
+    /// Those that have not ended.
+    public var subscriptions: [SubscriptionID] = []
+    /// Those that are on no invoice yet, oldest first.
+    public var pendingItems: [InvoiceItemID] = []
+    /// Those with a timer that no subscription lists.
+    public var invoices: [InvoiceID] = []
+    /// The `created` of its newest object on a test clock. The next gets a later millisecond, which
+    /// keeps lists in order while the time stands still.
+    public var lastCreated: Timestamp?
+
+    public init() {}
+
+    /// As Stripe allows.
+    public static let subscriptionCountMax = 500
+}
+
+/// The parameters of a customer that belong to billing.
+public struct CustomerBillingUpdate: Hashable, Sendable {
+    public var balance: Int64?
+    public var discount = FieldUpdate<DiscountSource>.keep
+    public var taxExemption: CustomerBilling.TaxExemption?
+    public var footer = FieldUpdate<String>.keep
+    public var customFields: Metadata?
+    /// Only for a new customer.
+    public var testClock: TestClockID?
+
+    public init() {}
+}
+
+// MARK: Binary forms
+
+extension CustomerBilling: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(currency, balance, isDelinquent, hasPaid)
+        writer.fields(discount, taxExemption, footer, customFields)
+        writer.fields(testClock, subscriptions, pendingItems, invoices)
+        writer.fields(lastCreated)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        currency = try reader.field()
+        balance = try reader.field()
+        isDelinquent = try reader.field()
+        hasPaid = try reader.field()
+        discount = try reader.field()
+        taxExemption = try reader.field()
+        footer = try reader.field()
+        customFields = try reader.field()
+        testClock = try reader.field()
+        subscriptions = try reader.field()
+        pendingItems = try reader.field()
+        invoices = try reader.field()
+        lastCreated = try reader.field()
+    }
+}
+
+extension CustomerBillingUpdate: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(balance, discount, taxExemption, footer)
+        writer.fields(customFields, testClock)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        balance = try reader.field()
+        discount = try reader.field()
+        taxExemption = try reader.field()
+        footer = try reader.field()
+        customFields = try reader.field()
+        testClock = try reader.field()
+    }
+}
