@@ -264,6 +264,12 @@ let server = layer(
                 "Primitives", "Risk", "Routing", "Vault",
             ]),
         room(
+            "Invoicing",
+            [
+                "Billing", "Cluster", "Connectors", "Environment", "Gateway", "Law", "Links",
+                "Payments", "Primitives", "StateStore", "Telemetry", "Topology", "Vault",
+            ]),
+        room(
             "Deliveries",
             [
                 "Cluster", "Environment", "Gateway", "Payments", "Primitives", "StateStore",
@@ -324,8 +330,9 @@ let server = layer(
             [
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "DebitLink",
                 "Deliveries", "Dialects", "EdgeWire", "Environment", "Firewall", "Gateway",
-                "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight", "Journal", "Keyring",
-                "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole", "Packs", "Payments",
+                "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight", "Invoicing", "Journal",
+                "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole", "Packs",
+                "Payments",
                 "PaystackConnector", "PixConnector", "Primitives", "Queries", "Raft", "Sanctions",
                 "Setups", "StateStore", "StoredCards", "StripeConnector", "Telemetry", "Topology",
                 "Treasury", "Vault", "WebLink", "WebWire",

@@ -39,6 +39,7 @@ struct TidyTests {
 
     private static let services: Set = [
         "Queries", "Treasury", "Setups", "StoredCards", "Deliveries", "Insight", "Lifecycle",
+        "Invoicing",
     ]
 
     @Test("the gateway imports no service, and has at most 18,000 lines")

@@ -3,6 +3,7 @@ import Cluster
 import Deliveries
 import Gateway
 import Insight
+import Invoicing
 import Keyring
 import Lifecycle
 import Links
@@ -43,6 +44,7 @@ struct ServiceList: ServiceSource {
             Scheduler(shard),
             ExpiryService(shard),
             SetupService(shard),
+            InvoicingService(shard),
             LakeService(shard),
             FilingService(shard),
             ModelService(shard),
