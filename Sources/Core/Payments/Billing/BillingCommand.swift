@@ -23,6 +23,8 @@ public indirect enum BillingCommand: Hashable, Sendable {
     case updateTransaction(
         CustomerID, transaction: CustomerTransactionID, description: FieldUpdate<String>,
         MetadataUpdate)
+    /// Of a draft, all or none. The metadata are the invoice's.
+    case changeLines(InvoiceID, [LineChange], MetadataUpdate)
 }
 
 /// The reason to reject a command about billing, in the words of the public API's error.
@@ -81,6 +83,7 @@ extension BillingCommand: BinaryCodable {
         case .updateTransaction(let id, let transaction, let description, let update):
             writer.fields(16, id, transaction, description)
             writer.fields(update)
+        case .changeLines(let id, let change, let update): writer.fields(17, id, change, update)
         }
     }
 
@@ -110,6 +113,7 @@ extension BillingCommand: BinaryCodable {
             self = .updateTransaction(
                 try reader.field(), transaction: try reader.field(),
                 description: try reader.field(), try reader.field())
+        case 17: self = .changeLines(try reader.field(), try reader.field(), try reader.field())
         default: throw .invalid(what: "billing command", offset: start)
         }
     }

@@ -58,7 +58,7 @@ extension CustomerTransaction: StoredRecord {
         return copy
     }
 
-    public var aging: Aging { .sinceCreation }
+    public var aging: Aging { Aging(followsTestClock: true) }
     public var label: String { "balance transaction \(id)" }
     public var texts: FreeTexts { (["description": description] as FreeTexts).with(metadata) }
 }

@@ -15,6 +15,16 @@ public struct Invoice: Hashable, Sendable {
         case uncollectible(at: Timestamp)
         /// A draft that the merchant has deleted, or a tentative invoice whose payment has failed.
         case deleted
+
+        public var name: String {
+            switch self {
+            case .draft, .deleted: "draft"
+            case .open: "open"
+            case .paid: "paid"
+            case .void: "void"
+            case .uncollectible: "uncollectible"
+            }
+        }
     }
 
     public enum Reason: String, CaseIterable, Sendable, BinaryCodable {
@@ -109,6 +119,10 @@ public struct Invoice: Hashable, Sendable {
     public var amountPaid: Int64 = 0
     /// The first attempt and the automatic ones.
     public var attemptCount = 0
+    /// All attempts that have failed, or have needed the payer. It only rises.
+    public var failureCount = 0
+    /// The number of its payment's newest attempt that shows as a charge.
+    public var chargeNumber: Int?
     /// The version of its payment that it has last followed.
     public var followedVersion: UInt64 = 0
     /// A card whose decline is final: automatic attempts wait for another.
@@ -146,6 +160,9 @@ public struct Invoice: Hashable, Sendable {
     public var taxAmount: Int64 { lines.reduce(0) { $0 + $1.taxAmount } }
     public var total: Int64 { lines.reduce(0) { $0 + $1.total } }
     public var amountDue: Int64 { finalization?.amountDue ?? max(0, total + draftBalance) }
+
+    public var paidAt: Timestamp? { if case .paid(let time, _) = status { time } else { nil } }
+    public var voidedAt: Timestamp? { if case .void(let time) = status { time } else { nil } }
 
     /// Whether a payment may be confirmed for it.
     public var takesMoney: Bool {
@@ -215,15 +232,25 @@ extension Invoice: StoredRecord {
     }
 
     public var aging: Aging {
-        Aging(followsTestClock: true, isUnfinished: due != nil || status == .open, payment: payment)
+        let settled: Timestamp? =
+            switch status {
+            case .paid(let time, _), .void(let time), .uncollectible(let time): time
+            case .draft, .open, .deleted: finalization?.at
+            }
+        return Aging(
+            lastUsed: settled, followsTestClock: true,
+            awaitsParties: status == .open || collection != .none)
     }
+
     public var label: String { "invoice \(id)" }
     public var texts: FreeTexts {
         ([
             "description": description, "footer": footer,
             "statement_descriptor": statementDescriptor,
         ] as FreeTexts).with("custom_fields", customFields.flatMap { [$0.key, $0.value] }).with(
-            metadata)
+            metadata
+        ).with(recipient.texts, under: "customer")
+            .with(shipping?.texts, under: "customer_shipping")
     }
 }
 
@@ -237,10 +264,10 @@ extension Invoice: BinaryCodable {
         writer.fields(collection, due, autoAdvance, subscription)
         writer.fields(subscriptionMetadata, testClock, lines, nextLineNumber)
         writer.fields(discounts, taxRates, draftBalance, amountPaid)
-        writer.fields(attemptCount, followedVersion, refusedMethod, defaultMethod)
-        writer.fields(markedUncollectible, recipient, shipping, taxExemption)
-        writer.fields(description, footer, statementDescriptor, customFields)
-        writer.fields(metadata, isErased)
+        writer.fields(attemptCount, failureCount, chargeNumber, followedVersion)
+        writer.fields(refusedMethod, defaultMethod, markedUncollectible, recipient)
+        writer.fields(shipping, taxExemption, description, footer)
+        writer.fields(statementDescriptor, customFields, metadata, isErased)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -269,6 +296,8 @@ extension Invoice: BinaryCodable {
         draftBalance = try reader.field()
         amountPaid = try reader.field()
         attemptCount = try reader.field()
+        failureCount = try reader.field()
+        chargeNumber = try reader.field()
         followedVersion = try reader.field()
         refusedMethod = try reader.field()
         defaultMethod = try reader.field()

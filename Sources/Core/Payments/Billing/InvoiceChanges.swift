@@ -34,6 +34,17 @@ public struct NewInvoiceItem: Hashable, Sendable {
     }
 }
 
+/// A change of one line of a draft. Only the lines of invoice items change.
+public enum LineChange: Hashable, Sendable {
+    /// Creates an item for it.
+    case add(InvoiceItemUpdate)
+    /// Takes a pending item.
+    case assign(InvoiceItemID, InvoiceItemUpdate)
+    case update(InvoiceLineID, InvoiceItemUpdate)
+    /// Its item is deleted, or else pending again.
+    case remove(InvoiceLineID, deletesItem: Bool)
+}
+
 /// Changes of an invoice, or the facts of a new one.
 public struct InvoiceUpdate: Hashable, Sendable {
     public var autoAdvance: Bool?
@@ -121,6 +132,28 @@ extension NewInvoiceItem: BinaryCodable {
         currency = try reader.field()
         invoice = try reader.field()
         subscription = try reader.field()
+    }
+}
+
+extension LineChange: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .add(let update): writer.fields(0, update)
+        case .assign(let id, let update): writer.fields(1, id, update)
+        case .update(let id, let update): writer.fields(2, id, update)
+        case .remove(let id, let deletesItem): writer.fields(3, id, deletesItem)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .add(try reader.field())
+        case 1: self = .assign(try reader.field(), try reader.field())
+        case 2: self = .update(try reader.field(), try reader.field())
+        case 3: self = .remove(try reader.field(), deletesItem: try reader.field())
+        default: throw .invalid(what: "line change", offset: start)
+        }
     }
 }
 

@@ -86,7 +86,7 @@ extension InvoiceItem: StoredRecord {
         return copy
     }
 
-    public var aging: Aging { Aging(isUnfinished: status == .pending) }
+    public var aging: Aging { Aging(followsTestClock: true, awaitsParties: status == .pending) }
     public var label: String { "invoice item \(id)" }
     public var texts: FreeTexts { billed.texts }
 }

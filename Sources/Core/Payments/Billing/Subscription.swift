@@ -217,7 +217,9 @@ extension Subscription: StoredRecord {
     }
 
     public var aging: Aging {
-        Aging(lastUsed: status.ended, followsTestClock: true, isUnfinished: status.ended == nil)
+        Aging(
+            lastUsed: status.ended, followsTestClock: true, awaitsParties: status.ended == nil,
+            uses: latestInvoice?.stem)
     }
     public var label: String { "subscription \(id)" }
     public var texts: FreeTexts {

@@ -159,7 +159,11 @@ extension Customer: StoredRecord {
             isDeleted: details == nil, person: DataSubject(customer: id, objects: []))
     }
 
-    public var aging: Aging { .sinceCreation }
+    public var aging: Aging {
+        let billing = details?.billing ?? CustomerBilling()
+        return Aging(awaitsParties: billing.balance != 0 || !billing.subscriptions.isEmpty)
+    }
+
     public var label: String { "customer \(id)" }
     public var texts: FreeTexts {
         guard let details else { return [:] }
@@ -167,6 +171,9 @@ extension Customer: StoredRecord {
             "description", [details.description], identifies: true
         ).with("business_name", [details.profile.businessName], identifies: true).with(
             "individual_name", [details.profile.individualName], identifies: true
-        ).with(details.metadata, identifies: true)
+        ).with(details.metadata, identifies: true).with(
+            (["footer": details.billing.footer] as FreeTexts).with(
+                "custom_fields", details.billing.customFields.flatMap { [$0.key, $0.value] }),
+            under: "invoice_settings")
     }
 }

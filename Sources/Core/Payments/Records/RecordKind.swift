@@ -206,11 +206,11 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
                 .absent)
         case .subscription:
             .init(
-                .followsMerchant, .replayed, .period(.personalData, .sessions),
+                .followsMerchant, .replayed, .period(.personalData, .intents),
                 .erased(.objects, object: "subscription", prefix: "sub_"), .searched)
         case .invoice:
             .init(
-                .followsMerchant, .replayed, .period(.personalData, .intents),
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
                 .erased(.objects, object: "invoice", prefix: "in_"), .searched)
         case .invoiceItem:
             .init(

@@ -26,6 +26,8 @@ public struct Aging: Sendable {
     package var followsTestClock = false
     /// Whether it stays at any age, as a record with an open header does.
     package var isUnfinished = false
+    /// The same, but only while its merchant is open and its customer exists: a claim or a contract.
+    package var awaitsParties = false
     /// A further object that stays as long as it does.
     package var uses: IdentifierStem?
     /// The customer that it goes with, in place of its own period.

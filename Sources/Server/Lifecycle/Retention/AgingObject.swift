@@ -30,6 +30,10 @@ package struct AgingObject: Sendable {
     var source: String?
     /// Whether it is in use until its merchant is closed.
     var endsWithAccount = false
+    /// The customer of an open claim or contract, whose deletion ends that.
+    package var party: CustomerID?
+    /// The invoice that an unpaid payment is for. The payment is open as long as that.
+    package var claim: InvoiceID?
     var lane = Lane.treasury
     var mailbox: PaymentID?
     /// Grows with the number of its rows.
@@ -69,6 +73,13 @@ package struct AgingObject: Sendable {
         if aggregate.erased == aggregate { erasedBy = [] }
     }
 
+    /// Keeps a claim or contract while both parties exist. A closed merchant may be opened again,
+    /// so the periods then count from its closing.
+    package mutating func awaitParties(merchantClosed closed: Timestamp?, customerExists: Bool) {
+        guard customerExists else { return }
+        if let closed { lastUsed = max(lastUsed, closed) } else { isOpen = true }
+    }
+
     /// The kinds with such rows. Each comes before those that it uses.
     package static let kinds: [AggregateKind] = AggregateKind.all
         .compactMap { kind in kind.policy.turn.map { (turn: $0, kind: kind) } }
@@ -87,7 +98,9 @@ package struct AgingObject: Sendable {
         isOpen =
             Self.isUnfinished(payment) || source.transactions.contains { $0.availableSince == nil }
         (anchors, mailbox) = ([payment.id.stem], payment.id)
-        if let session = payment.terms.details.session { uses = [session.stem] }
+        let details = payment.terms.details
+        uses = [details.session?.stem, details.invoice?.stem].compactMap { $0 }
+        if payment.amountReceived == 0 { claim = details.invoice }
         weight = payment.version
     }
 
@@ -104,6 +117,7 @@ package struct AgingObject: Sendable {
         let (header, aging) = (record.header, record.aging)
         (owner, lastUsed) = (header.owner, max(header.created, aging.lastUsed ?? header.created))
         (isOpen, isStamped) = (header.isOpen || aging.isUnfinished, !aging.followsTestClock)
+        if aging.awaitsParties { party = header.person?.customer }
         anchors = [header.stem, aging.customer?.stem].compactMap { $0 }
         (uses, mailbox) = (aging.uses.map { [$0] } ?? [], aging.payment)
         if aging.customer != nil { erasedBy = [.customers] }

@@ -111,8 +111,16 @@ actor RetentionPass: LoopActor {
         if let source = shard.options.sources.first(where: { $0.name == object.source }) {
             object.owner = MerchantMode(merchant: .operators, isLive: source.isLive)
         }
-        guard object.endsWithAccount else { return }
-        object.lastUsed = await replica.account(object.owner.merchant)?.closed ?? object.lastUsed
+        if let id = object.claim, let invoice: Invoice = await replica.stored(id.stem),
+            invoice.aging.awaitsParties
+        {
+            object.party = invoice.customer
+        }
+        guard object.endsWithAccount || object.party != nil else { return }
+        let closed = await replica.account(object.owner.merchant)?.closed
+        guard let party = object.party else { return object.lastUsed = closed ?? object.lastUsed }
+        let customerExists = await replica.customer(party)?.details != nil
+        object.awaitParties(merchantClosed: closed, customerExists: customerExists)
     }
 
     private func hasParent(_ object: AgingObject) async -> Bool {
