@@ -11,6 +11,9 @@ public struct LakeState: Hashable, Sendable {
         var files: [LakeFile] = []
         /// By this step.
         var removed: [LakeFile] = []
+
+        /// One without a Delta log yet.
+        static let unbegun = Table(version: -1, sequence: -1)
     }
 
     /// Random: tells a lake from an earlier one at its place.
@@ -23,13 +26,22 @@ public struct LakeState: Hashable, Sendable {
     /// The time of this step, which may be a compaction.
     public var written = Timestamp(milliseconds: 0)
     private(set) var changesData = true
-    private(set) var tables = LakeTable.allCases.map { _ in Table() }
+    private(set) var tables = LakeTable.allCases.map { $0.isOfBilling ? Table.unbegun : Table() }
 
-    static let format: UInt8 = 1
+    /// The first format lacks the tables of billing. Older releases read only that one, so a lake
+    /// keeps it until these tables have a row, which needs all nodes to be updated.
+    var format: UInt8 { LakeTable.allCases.contains { $0.isOfBilling && has($0) } ? 2 : 1 }
 
     public init(id: UInt64) { self.id = id }
 
     public func files(of table: LakeTable) -> [LakeFile] { tables[table.index].files }
+
+    /// False for a table that has never had a row, and begins with its first.
+    public func has(_ table: LakeTable) -> Bool { tables[table.index].version >= 0 }
+
+    private static func places(in format: UInt8) -> [Int] {
+        LakeTable.allCases.filter { format > 1 || !$0.isOfBilling }.map(\.index)
+    }
 
     /// Begins the next step.
     public func next(changesData: Bool, now: Timestamp) -> LakeState {
@@ -60,9 +72,9 @@ public struct LakeState: Hashable, Sendable {
 
     public var bytes: [UInt8] {
         var writer = ByteWriter()
-        writer.fields(Self.format, id, sequence)
+        writer.fields(format, id, sequence)
         writer.fields(time, position, written, changesData)
-        for table in tables {
+        for table in Self.places(in: format).map({ tables[$0] }) {
             writer.fields(table.version, table.sequence, table.files, table.removed)
         }
         writer.writeFixed(CRC32C.checksum(writer.bytes))
@@ -71,17 +83,18 @@ public struct LakeState: Hashable, Sendable {
 
     public init(bytes: [UInt8]) throws(DecodingError) {
         var reader = ByteReader(bytes)
-        try reader.readVersion(Self.format)
+        let format: UInt8 = bytes.first == 2 ? 2 : 1
+        try reader.readVersion(format)
         id = try reader.field()
         (sequence, time, position) = try (reader.field(), reader.field(), reader.field())
         (written, changesData) = try (reader.field(), reader.field())
-        for index in tables.indices {
+        for index in Self.places(in: format) {
             tables[index] = try Table(
                 version: reader.field(), sequence: reader.field(), files: reader.field(),
                 removed: reader.field())
         }
         guard try reader.readFixed(UInt32.self) == CRC32C.checksum(bytes.dropLast(4)),
-            ([sequence] + tables.map(\.version)).allSatisfy({ $0 >> 62 == 0 })
+            sequence >> 62 == 0, tables.allSatisfy({ $0 == .unbegun || $0.version >> 62 == 0 })
         else { throw .invalid(what: "checksum", offset: reader.offset) }
         try reader.finish()
     }

@@ -10,6 +10,7 @@ public enum LakeValue: Hashable, Sendable {
 
     public init(_ text: String?) { self = text.map(LakeValue.text) ?? .null }
     public init(_ number: Int64?) { self = number.map(LakeValue.number) ?? .null }
+    public init(_ time: Timestamp?) { self = time.map(LakeValue.time) ?? .null }
 
     var kind: LakeColumn.Kind? {
         switch self {
@@ -48,6 +49,8 @@ public enum LakeTable: String, CaseIterable, Sendable {
     case earlyFraudWarnings = "early_fraud_warnings"
     case balanceTransactions = "balance_transactions"
     case payouts
+    /// These begin with their first row.
+    case subscriptions, invoices
 
     public var columns: [LakeColumn] {
         let common = [
@@ -78,8 +81,25 @@ public enum LakeTable: String, CaseIterable, Sendable {
                 ]
             case .payouts:
                 [amount, status, LakeColumn("automatic", .flag), LakeColumn("arrival_date", .time)]
+            case .subscriptions:
+                [status] + times("start_date", "ended_at") + [LakeColumn("cancellation_reason")]
+            case .invoices:
+                [
+                    LakeColumn("subscription_id", repeats: false), status,
+                    LakeColumn("billing_reason"), LakeColumn("total", .number),
+                    LakeColumn("tax", .number), LakeColumn("amount_due", .number),
+                    LakeColumn("failed_attempts", .number), LakeColumn("monthly_amount", .number),
+                ] + times("period_start", "period_end", "finalized_at", "paid_at")
             }
-        return common + (self == .payouts ? [] : method) + own
+        return common + (hasMethod ? method : []) + own
+    }
+
+    /// Whether its rows name a payment method and a link.
+    public var hasMethod: Bool { self != .payouts && !isOfBilling }
+    var isOfBilling: Bool { self == .subscriptions || self == .invoices }
+
+    private func times(_ names: String...) -> [LakeColumn] {
+        names.map { LakeColumn($0, .time, repeats: false) }
     }
 
     var index: Int { Self.allCases.prefix { $0 != self }.count }

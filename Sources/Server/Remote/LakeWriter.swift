@@ -151,7 +151,7 @@ package struct LakeWriter: Sendable {
         guard state.sequence > 0, due ?? now <= now else { return }
         try checkIsLatest()
         for table in LakeTable.allCases {
-            guard let horizon else { break }
+            guard let horizon, horizon.has(table) else { continue }
             let log = DeltaLog(of: table, in: horizon)
             try [table.rawValue, log.folder].forEach(removeDrafts)
             for name in log.obsolete(among: try store.list(log.folder)) {

@@ -1,5 +1,5 @@
 import Cluster
-package import Payments
+import Payments
 public import Primitives
 package import StateStore
 package import Topology
@@ -7,12 +7,14 @@ package import Topology
 // A shard's log of the changes that the lake needs, from its first export on. A line names two
 // versions of an object; their rows are made from the object's own history when they are asked for.
 
-/// A place in the order of a first export: payments by id, payouts, and adjustments.
+/// A place in the order of a first export: payments by id, then the other kinds.
 package struct ExportPlace: Hashable, Comparable, Sendable {
     package enum Kind: UInt8, Sendable {
         case payment, payout, end
         /// From version 20 of the cluster on.
         case adjustment
+        /// From version 23 on.
+        case subscription, invoice
 
         fileprivate var rank: UInt8 { self == .end ? .max : rawValue }
     }
@@ -24,7 +26,12 @@ package struct ExportPlace: Hashable, Comparable, Sendable {
     package init(kind: Kind, stem: IdentifierStem? = nil) { (self.kind, self.stem) = (kind, stem) }
 
     package var rowKind: AggregateKind {
-        kind == .payment ? .payment : kind == .adjustment ? AggregateKind(.adjustment) : .payout
+        switch kind {
+        case .payment: .payment
+        case .payout, .end: .payout
+        case .adjustment: AggregateKind(.adjustment)
+        case .subscription, .invoice: AggregateKind(kind == .invoice ? .invoice : .subscription)
+        }
     }
 
     package func key(in group: GroupID) -> AggregateKey {
@@ -40,7 +47,7 @@ package struct ExportPlace: Hashable, Comparable, Sendable {
     }
 }
 
-/// One change of a payment or payout. An erasure keeps the version.
+/// One change of an object. An erasure keeps the version.
 package struct ChangeLine: Hashable, Sendable {
     /// Its place in the page.
     package var offset: UInt8 = 0
@@ -64,6 +71,10 @@ package struct ChangeLine: Hashable, Sendable {
             )
         case .record(.money(.adjustment(let adjustment)))? where aggregate?.transactions != []:
             (object, after) = (ExportPlace(kind: .adjustment, stem: adjustment.stem), 1)
+        case .record(let record)?:
+            guard let stage = BillingStage(record) else { return nil }
+            let kind: ExportPlace.Kind = record.kind == .invoice ? .invoice : .subscription
+            (object, after) = (ExportPlace(kind: kind, stem: record.stem), stage.version)
         default: return nil
         }
     }
@@ -71,19 +82,6 @@ package struct ChangeLine: Hashable, Sendable {
     package init(_ object: ExportPlace, before: UInt64, after: UInt64) {
         (self.object, self.before, self.after) = (object, before, after)
     }
-}
-
-/// A payout has no history, so its version in the lake holds all that changes. It only rises.
-package struct PayoutStage {
-    let version: UInt64
-
-    package init(version: UInt64) { self.version = version }
-    init(_ payout: Payout) {
-        version = UInt64(payout.ledger.count) * 8 + UInt64(payout.status.rawValue)
-    }
-
-    package var entryCount: Int { Int(version / 8) }
-    package var status: Payout.Status? { Payout.Status(rawValue: UInt8(version % 8)) }
 }
 
 /// Consecutive lines of the log: the last page grows, and full ones expire.
@@ -156,6 +154,7 @@ package struct ChangeLog {
         case .recordChanged(.money(.payout), _), .recordCarried(.money(.payout)), .erased,
             .recordChanged(.money(.adjustment), _), .changesKept:
             true
+        case .recordChanged(let record, _), .recordCarried(let record): BillingStage(record) != nil
         default: false
         }
     }

@@ -11,6 +11,7 @@ package struct ChangeRows: Sendable {
     /// A table's tag is its place here.
     private static let order: [LakeTable] = [
         .charges, .balanceTransactions, .refunds, .disputes, .earlyFraudWarnings, .payouts,
+        .subscriptions, .invoices,
     ]
     private static let erasureTag = 127
 
@@ -57,6 +58,9 @@ package struct ChangeRows: Sendable {
         case .record(.money(.payout(let payout)))?:
             ObjectRows(payout, at: PayoutStage(version: version)).rows
         case .record(.money(.adjustment(let adjustment)))?: ObjectRows(adjustment).rows
+        case .record(.subscription(let one))?:
+            ObjectRows(one, at: BillingStage(version: version)).rows
+        case .record(.invoice(let one))?: ObjectRows(one, at: BillingStage(version: version)).rows
         default: nil
         }
     }

@@ -162,10 +162,15 @@ package actor LakeService: AnsweringService {
     private func scan(after place: ExportPlace, _ slots: SlotRange) async throws(Gap)
         -> ([ExportPlace: [UInt8]], ExportPlace)
     {
-        let hasAdjustments = replica.host.clusterVersion.supports(.breakActions)
+        let version = replica.host.clusterVersion
         let next: ExportPlace.Kind =
-            place.kind == .payment
-            ? .payout : place.kind == .payout && hasAdjustments ? .adjustment : .end
+            switch place.kind {
+            case .payment: .payout
+            case .payout: version.supports(.breakActions) ? .adjustment : .end
+            case .adjustment: version.supports(.billing) ? .subscription : .end
+            case .subscription: .invoice
+            case .invoice, .end: .end
+            }
         let page = await replica.page(place.rowKind, after: place.stem?.text) { aggregates, last in
             var objects: [ExportPlace: [UInt8]] = [:]
             for aggregate in aggregates {

@@ -3,7 +3,7 @@ import Lake
 import Payments
 import Primitives
 
-/// The lake's rows of a payment or payout in one state. No text of a merchant or a payer gets in.
+/// The lake's rows of an object in one state. No text of a merchant or a payer gets in.
 ///
 /// A changed row is taken back by making it again from the earlier state. So another value for the
 /// same state needs another `ChangeRows.format`.
@@ -77,6 +77,50 @@ struct ObjectRows {
         for one in BalanceTransaction.Source.adjustment(adjustment).transactions { add(one, nil) }
     }
 
+    init(_ subscription: Subscription, at stage: BillingStage) {
+        (owner, account) = (subscription.owner, .text(subscription.owner.merchant.description))
+        // An end is final, so an earlier stage has another status.
+        let ended =
+            stage.subscriptionStatus == subscription.status.name ? subscription.status.ended : nil
+        add(
+            .subscriptions, subscription.id.description, subscription.created,
+            subscription.currency, nil,
+            [
+                .text(stage.subscriptionStatus), .time(subscription.startDate), LakeValue(ended),
+                LakeValue(ended == nil ? nil : subscription.cancellationDetails.reason),
+            ])
+    }
+
+    init(_ invoice: Invoice, at stage: BillingStage) {
+        (owner, account) = (invoice.owner, .text(invoice.owner.merchant.description))
+        let lines = invoice.lines.filter { $0.item == nil && !$0.billed.isProration }
+        let net = lines.reduce(0) { $0 + $1.total - $1.taxAmount }
+        let (first, status) = (lines.first?.billed, stage.invoiceStatus)
+        add(
+            .invoices, invoice.id.description, invoice.created, invoice.currency, nil,
+            [
+                LakeValue(invoice.subscription?.description), .text(status),
+                .text(invoice.reason.rawValue), .number(invoice.total), .number(invoice.taxAmount),
+                .number(invoice.amountDue), .number(stage.failureCount),
+                LakeValue(first?.price?.recurring.map { Self.monthly(net, every: $0) }),
+                LakeValue(first?.period.start), LakeValue(first?.period.end),
+                LakeValue(invoice.finalization?.at),
+                LakeValue(status == "paid" ? invoice.paidAt : nil),
+            ])
+    }
+
+    /// Rounded down, for a year of 12 months, 52 weeks or 365 days.
+    private static func monthly(_ amount: Int64, every recurrence: Recurrence) -> Int64 {
+        let yearly: Int128 =
+            switch recurrence.interval {
+            case .day: 365
+            case .week: 52
+            case .month: 12
+            case .year: 1
+            }
+        return Int64(clamping: Int128(amount) * yearly / (12 * Int128(max(1, recurrence.count))))
+    }
+
     private mutating func add(_ attempt: Attempt, of payment: Payment) {
         let (failure, risk, instrument) = (attempt.failure, attempt.risk, attempt.method.instrument)
         let outcome =
@@ -124,7 +168,7 @@ struct ObjectRows {
         var values: [LakeValue] = []
         values.reserveCapacity(8 + own.count)
         values += [account, .flag(owner.isLive), .time(created), .text(currency.code)]
-        if table != .payouts {
+        if table.hasMethod {
             let instrument = attempt?.method.instrument
             values += [
                 LakeValue(instrument?.shownKind.name), LakeValue(instrument?.card?.brand.name),
