@@ -11,8 +11,10 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
     case reconciliation = "payout_reconciliation.itemized.5"
     case onePayoutSummary = "payout_reconciliation.by_id.summary.1"
     case onePayout = "payout_reconciliation.by_id.itemized.4"
+    /// From version 23 of the cluster on.
+    case invoices = "invoices.itemized.1"
 
-    /// The balance transactions that a report reads.
+    /// The balance transactions that a report reads, or its other objects.
     public enum Scope: Sendable {
         /// All before the interval's end.
         case history
@@ -20,8 +22,11 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
         case activity, payouts
         /// Those that the interval's automatic payouts have paid, or one of them.
         case paid, paidByOne
+        /// The finalized invoices that were created in the interval.
+        case invoices
     }
 
+    public var feature: ClusterFeature { self == .invoices ? .billing : .reports }
     public var name: String { row.name }
     public var scope: Scope { row.scope }
     public var isItemized: Bool { row.isItemized }
@@ -38,6 +43,7 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
         case .reconciliation: ("Itemized payout reconciliation", .paid, true)
         case .onePayoutSummary: ("Single payout reconciliation summary", .paidByOne, false)
         case .onePayout: ("Itemized single payout reconciliation", .paidByOne, true)
+        case .invoices: ("Itemized invoices", .invoices, true)
         }
     }
 
@@ -57,6 +63,13 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
                 "balance_transaction_id", "description", "payout_expected_arrival_date",
                 "payout_status", "payout_reversed_at", "payout_type", "payout_description",
                 "payout_destination_id",
+            ]
+        case .invoices:
+            return [
+                "invoice_id", "invoice_number", "created", "finalized_at", "status",
+                "billing_reason", "customer_id", "subscription_id", "currency", "subtotal",
+                "discount", "tax", "total", "amount_due", "amount_paid", "paid_at",
+                "payment_intent_id",
             ]
         }
     }

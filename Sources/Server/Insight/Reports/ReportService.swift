@@ -243,7 +243,10 @@ package actor ReportService: ShardService {
 
 extension ReportTerms {
     fileprivate var isPersonal: Bool {
-        type.isItemized && type != .payouts
+        guard type != .invoices else {
+            return columns.contains { InvoiceColumn.named($0)?.isPersonal == true }
+        }
+        return type.isItemized && type != .payouts
             && columns.contains { ReportColumn.named($0)?.isPersonal == true }
     }
 }

@@ -34,7 +34,7 @@ struct ReportWalk: Sendable {
         let start = ListPosition(created: run.terms.start?.milliseconds ?? 0, id: "")
         switch run.terms.type.scope {
         case .history: stretch = ListPosition.first..<end
-        case .activity, .payouts: stretch = min(start, end)..<end
+        case .activity, .payouts, .invoices: stretch = min(start, end)..<end
         case .paid, .paidByOne: break
         }
     }

@@ -50,6 +50,7 @@ enum ReportRoutes {
         guard let type = try parameters.choice("report_type", of: types) else {
             throw .missing("report_type")
         }
+        guard context.clusterVersion.supports(type.feature) else { throw .beingUpdated }
         var terms = ReportTerms(type)
         _ = try parameters.group("parameters")
         if type.scope == .paidByOne {
@@ -65,7 +66,7 @@ enum ReportRoutes {
             }
             (terms.start, terms.end) = (start, end)
         }
-        if type != .balance {
+        if type != .balance, type != .invoices {
             terms.category = try parameters.choice("parameters[reporting_category]", of: categories)
         }
         if parameters.has("parameters[currency]") {
@@ -97,7 +98,10 @@ enum ReportRoutes {
             throw .invalid("Name up to \(columnCountMax) columns, each once.", param: param)
         }
         for name in names where !type.defaultColumns.contains(name) {
-            guard type.isItemized, ReportColumn.named(name) != nil else {
+            let exists =
+                type == .invoices
+                ? InvoiceColumn.named(name) != nil : ReportColumn.named(name) != nil
+            guard type.isItemized, exists else {
                 throw .invalid(
                     "\(type.rawValue) has no column '\(APIError.shown(name))'.", param: param)
             }
@@ -108,8 +112,9 @@ enum ReportRoutes {
     private static func types(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
         let (span, isLive) = (try await span(call.reader), call.caller.isLive)
+        let types = ReportType.allCases.filter { call.reader.clusterVersion.supports($0.feature) }
         return Answer(
-            for: call.viewer, list: ReportType.allCases, url: "/v1/reporting/report_types",
+            for: call.viewer, list: types, url: "/v1/reporting/report_types",
             hasMore: false
         ) {
             $0.reportType($1, isLive: isLive, from: span.start, at: span.now)

@@ -12,6 +12,8 @@ package struct ReportItem: Sendable {
     /// The automatic payout that has paid it.
     package var paidBy: Payout?
     package var customer: Customer?
+    /// The one that its payment pays.
+    package var invoice: Invoice?
 
     package init(_ transaction: BalanceTransaction, paidBy: Payout?) {
         (self.transaction, self.paidBy) = (transaction, paidBy)
@@ -93,6 +95,8 @@ package struct ReportColumn: Sendable {
         "customer_facing_currency": { $0.presented?.currency.code },
         "customer_id": { $0.payment?.terms.details.customer?.description },
         "dispute_reason": { $0.dispute?.reason.name },
+        "invoice_id": { $0.invoice?.id.description },
+        "invoice_number": { $0.invoice?.number },
         "payment_intent_id": { $0.payment?.id.description },
         "payment_method_type": { $0.charge?.shownKind.name },
         "payout_description": { $0.payout?.terms.description },
@@ -106,6 +110,7 @@ package struct ReportColumn: Sendable {
         "statement_descriptor": {
             $0.payment?.terms.statementDescriptor ?? $0.payment?.terms.statementDescriptorSuffix
         },
+        "subscription_id": { $0.invoice?.subscription?.description },
     ]
 
     /// Each also exists with `_utc`.
@@ -121,11 +126,11 @@ package struct ReportColumn: Sendable {
     /// Of products that this gateway lacks. They are empty, as for an account that uses none.
     private static let absent: Set = [
         "connected_account_country", "connected_account_direct_charge_id", "connected_account_id",
-        "connected_account_name", "destination_payment_id", "invoice_id", "invoice_number",
-        "is_link", "order_id", "regulatory_tag", "subscription_id", "trace_id", "trace_id_status",
+        "connected_account_name", "destination_payment_id", "is_link", "order_id", "regulatory_tag",
+        "trace_id", "trace_id_status",
     ]
 
-    private static let addressParts: KeyValuePairs<String, BillingDetails.Part> = [
+    static let addressParts: KeyValuePairs<String, BillingDetails.Part> = [
         "line1": .line1, "line2": .line2, "city": .city, "state": .state,
         "postal_code": .postalCode, "country": .country,
     ]

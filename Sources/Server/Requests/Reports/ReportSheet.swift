@@ -48,6 +48,7 @@ package struct ReportSheet: Sendable {
         case .payouts:
             if item.payment != nil || item.transaction?.entry.cause.isCarry == true { return }
         case .paid, .paidByOne: break
+        case .invoices: return
         case .history:
             group = item.payment == nil ? "payouts" : "activity"
             if let start = terms.start, item.transaction?.entry.at ?? start < start {
@@ -61,6 +62,16 @@ package struct ReportSheet: Sendable {
             let sum = sums[item.currency]?[group] ?? Sum()
             sums[item.currency, default: [:]][group] =
                 sum + Sum(count: 1, fee: item.fee, net: item.net)
+        }
+    }
+
+    /// Leaves out an invoice without a number.
+    package mutating func add(_ invoices: [Invoice]) {
+        let columns = terms.columns.compactMap(InvoiceColumn.named)
+        for invoice in invoices
+        where invoice.number != nil && terms.currency ?? invoice.currency == invoice.currency {
+            for column in columns { column.write(invoice, &csv) }
+            csv.endRow()
         }
     }
 
