@@ -20,6 +20,7 @@ extension APIRoute {
         PublishableKeyRoutes.all,
         CheckoutRoutes.all,
         CatalogRoutes.all,
+        SubscriptionRoutes.all,
         EventRoutes.all,
         WebhookRoutes.all,
         BalanceRoutes.all,
@@ -60,7 +61,7 @@ extension MerchantRecord {
         case .deviceSale(let sale): sale
         case .money(.sanctions), .money(.adjustment), .offlineSettings, .storedCard, .cardRelease:
             nil
-        case .subscription: nil
+        case .subscription(let subscription): subscription
 
         case .invoice, .invoiceItem, .customerTransaction: nil
 
@@ -90,7 +91,7 @@ extension RecordKind {
         case .privacyJob: PrivacyRoutes.redactions
         case .device: DeviceRoutes.devices
         case .deviceSale: DeviceRoutes.sales
-        case .subscription: nil
+        case .subscription: SubscriptionRoutes.resource
 
         case .invoice, .invoiceItem, .customerTransaction: nil
 

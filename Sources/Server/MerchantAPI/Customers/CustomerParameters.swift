@@ -19,6 +19,12 @@ enum CustomerParameters {
             try MethodDraft.method(text, in: context)
         }
         var created = update
+        created.billing.testClock = try parameters.id("test_clock", of: "test clock") {
+            TestClockID($0)
+        }
+        guard created.billing.testClock == nil || context.clusterVersion.supports(.billing) else {
+            throw .beingUpdated
+        }
         if let source = try parameters.text("source") {
             guard method == nil else {
                 throw .invalid(
@@ -44,11 +50,19 @@ enum CustomerParameters {
     ) throws(APIError) -> CommandDraft {
         let id = try CustomerID.named(text)
         let (update, token) = try readCustomerUpdate(&parameters, in: context)
-        if let token {
+        let card = try TestCardName(&parameters, defaultMethodName, in: context)
+        if let token, card == nil {
             throw .noSuch("PaymentMethod", token, param: defaultMethodName, status: 400)
         }
         try parameters.finish()
-        return .object(.command(.updateCustomer(id, update)))
+        return SubscriptionDraft(.updateCustomer(id, update), testCard: card).command
+    }
+
+    static func deleteDiscount(
+        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        try parameters.finish()
+        return SubscriptionDraft(.deleteCustomerDiscount(try CustomerID.named(text))).command
     }
 
     static func delete(
@@ -68,6 +82,7 @@ enum CustomerParameters {
         update.description = try parameters.textUpdate("description")
         update.metadata = try parameters.metadataUpdate()
         update.profile = try readProfile(&parameters, in: context)
+        update.billing = try readBilling(&parameters, in: context)
         switch try parameters.textUpdate(defaultMethodName) {
         case .keep: break
         case .set(nil): update.defaultMethod = .set(nil)
@@ -76,6 +91,31 @@ enum CustomerParameters {
             update.defaultMethod = .set(id)
         }
         return (update, nil)
+    }
+
+    private static func readBilling(
+        _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CustomerBillingUpdate {
+        var update = CustomerBillingUpdate()
+        update.balance = try parameters.integer("balance")
+        guard update.balance?.magnitude ?? 0 <= Money.chargeMaximum else {
+            throw .invalid(
+                "Invalid balance: must be from -\(Money.chargeMaximum) to \(Money.chargeMaximum).",
+                code: "parameter_invalid_integer", param: "balance")
+        }
+        update.discount = try parameters.olderDiscount { $0 }
+        update.taxExemption =
+            try parameters.take("tax_exempt") == ""
+            ? CustomerBilling.TaxExemption.none
+            : try parameters.word("tax_exempt", of: CustomerBilling.TaxExemption.allCases)
+        update.footer = try parameters.textUpdate("invoice_settings[footer]")
+        update.customFields = try parameters.invoiceFields("invoice_settings[custom_fields]")
+        if context.clusterVersion.supports(.billing) { return update }
+        // Before that version there are no invoices, and their settings are ignored.
+        guard update.balance ?? 0 == 0, update.discount.applied(to: nil) == nil else {
+            throw .beingUpdated
+        }
+        return CustomerBillingUpdate()
     }
 
     private static func readProfile(

@@ -6,7 +6,24 @@ extension Customer: APIObject {
     var shownID: String? { id.description }
 
     var references: [(String, Reference?)] {
-        [("default_payment_method", details?.defaultMethod.map { .method($0) })]
+        let own: [(String, Reference?)] = [
+            ("default_payment_method", details?.defaultMethod.map { .method($0) }),
+            ("test_clock", details?.billing.testClock.map { .testClock($0) }),
+        ]
+        return own + (details?.billing.discount?.references ?? [])
+            + nestedSubscriptions.map { ("subscriptions", .subscription($0)) }
+    }
+
+    func parts(for viewer: Viewer) -> [Reference] {
+        guard viewer.version.precedes(.customerLists), viewer.sees(.subscriptions) else {
+            return []
+        }
+        return nestedSubscriptions.map { .subscription($0) }
+    }
+
+    /// The first page of its subscriptions, newest first.
+    fileprivate var nestedSubscriptions: [SubscriptionID] {
+        details?.billing.subscriptions.suffix(10).reversed() ?? []
     }
 
     func write(to writer: inout JSONWriter, _ expansion: Expansion) {
@@ -21,24 +38,34 @@ extension JSONWriter {
         member("object", "customer")
         guard let details = customer.details else { return member("deleted", true) }
         contactAddress("address", details.contact)
-        member("balance", 0)
+        let billing = details.billing
+        member("balance", billing.balance)
         if let name = details.profile.businessName { member("business_name", name) }
         member("created", customer.created.seconds)
-        null("currency")
+        member("currency", billing.currency?.code)
         null("default_source")
-        member("delinquent", false)
+        member("delinquent", billing.isDelinquent)
         member("description", details.description)
-        null("discount")
+        object("discount", of: billing.discount) {
+            $1.write(to: &$0, expansion["discount"] ?? .none)
+        }
         member("email", details.contact.email)
         if let name = details.profile.individualName { member("individual_name", name) }
-        // Invoices are not made here; the prefix is part of the object all the same.
+        if expansion["invoice_credit_balance"] != nil {
+            object("invoice_credit_balance") { writer in
+                if let currency = billing.currency {
+                    writer.member(currency.code, -billing.balance)
+                }
+            }
+        }
+        // Invoice numbers have the merchant's prefix; this one is part of the object all the same.
         member("invoice_prefix", customer.id.stem.text.suffix(8).uppercased())
         object("invoice_settings") { writer in
-            writer.null("custom_fields")
+            writer.invoiceFields(billing.customFields)
             let (name, method) = ("default_payment_method", details.defaultMethod)
             writer.reference(
                 name, method?.description, stem: method?.stem, expansion["invoice_settings"]?[name])
-            writer.null("footer")
+            writer.member("footer", billing.footer)
             writer.null("rendering_options")
         }
         member("livemode", customer.isLive)
@@ -52,10 +79,47 @@ extension JSONWriter {
         // Cards are payment methods here, and never sources.
         for name in ["sources", "subscriptions", "tax_ids"]
         where expansion[name] != nil || version.precedes(.customerLists) {
-            emptyList(name, url: "/v1/customers/\(customer.id)/\(name)")
+            let url = "/v1/customers/\(customer.id)/\(name)"
+            if name == "subscriptions", !billing.subscriptions.isEmpty {
+                subscriptions(of: customer, count: billing.subscriptions.count, url: url, expansion)
+            } else {
+                emptyList(name, url: url)
+            }
         }
-        member("tax_exempt", "none")
-        null("test_clock")
+        member("tax_exempt", billing.taxExemption.rawValue)
+        let clock = billing.testClock
+        reference(
+            "test_clock", clock?.description, stem: clock?.stem,
+            viewer.sees(.testClocks) ? expansion["test_clock"] : nil)
+    }
+
+    /// An event brings none of them, so its list only says that there are more.
+    private mutating func subscriptions(
+        of customer: Customer, count: Int, url: String, _ expansion: Expansion
+    ) {
+        var below = expansion["subscriptions"]?["data"] ?? .none
+        below.objects = expansion.objects
+        let brought = customer.nestedSubscriptions.compactMap { below.objects.records[$0.stem] }
+        let shown = brought.filter { !$0.isDeleted }
+        embed("subscriptions", of: .subscriptions) { writer in
+            writer.list(url: url, hasMore: brought.count < count) { writer in
+                for record in shown { writer.object { $0.record(record, below) } }
+            }
+            writer.member("total_count", Int64(count))
+        }
+    }
+
+    /// The `custom_fields` of invoices; null without any.
+    mutating func invoiceFields(_ fields: Metadata) {
+        guard !fields.isEmpty else { return null("custom_fields") }
+        array("custom_fields") { writer in
+            for field in fields {
+                writer.object { writer in
+                    writer.member("name", field.key)
+                    writer.member("value", field.value)
+                }
+            }
+        }
     }
 
     mutating func customer(_ id: CustomerID?, _ expansion: Expansion) {

@@ -37,8 +37,15 @@ enum CustomerRoutes {
             "GET", "/v1/customers/:id/sources", .plain, emptyList("sources"),
             key: .customers, team: .read, feature: nil),
         .query(
-            "GET", "/v1/customers/:id/subscriptions", .plain, emptyList("subscriptions"),
+            "GET", "/v1/customers/:id/subscriptions", .list(.subscription.alwaysNested),
+            SubscriptionRoutes.listOfCustomer,
             key: .customers, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/customers/:id/discount", .discount.alwaysNested, retrieveDiscount,
+            key: .customers, team: .read, feature: .billing),
+        .command(
+            "DELETE", "/v1/customers/:id/discount", .plain, CustomerParameters.deleteDiscount,
+            key: .customers, team: .customers, feature: .billing),
         .query(
             "GET", "/v1/customers/:id/tax_ids", .plain, emptyList("tax_ids"),
             key: .customers, team: .read, feature: nil),
@@ -46,11 +53,23 @@ enum CustomerRoutes {
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
         let email = try call.parameters.text("email", characterCountMax: 512)
+        let clock = try call.parameters.id("test_clock", of: "test clock") { TestClockID($0) }
         let page = try resource.page(&call.parameters)
+        if let clock {
+            return try await call.reader.customers(on: clock, email: email, page, call.expansion)
+        }
         if let email {
             return try await call.reader.customers(withEmail: email, page, call.expansion)
         }
         return try await call.reader.list(page, url: resource.url, resource.name, call.expansion)
+    }
+
+    private static func retrieveDiscount(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let discount = try await call.reader.discount(of: try .named(call.id))
+        let wanted = discount.references.compactMap { call.expansion.reaches($0.0) ? $0.1 : nil }
+        let whole = try await call.reader.bring(wanted, to: call.expansion)
+        return Answer(for: call.viewer) { discount.write(to: &$0, whole) }
     }
 
     /// A customer's list of objects that this gateway does not have. dj-stripe asks for `sources`
@@ -67,6 +86,31 @@ enum CustomerRoutes {
 }
 
 extension MerchantReader {
+    /// A test clock names all its customers.
+    fileprivate func customers(
+        on id: TestClockID, email: String?, _ page: ObjectPage, _ expansion: Expansion
+    ) async throws(APIError) -> Answer {
+        let reply = try await ask(Reference.testClock(id).query, requiring: .billing)
+        guard case .object(.testClock(let clock)?) = reply, !clock.header.isDeleted else {
+            throw .noSuch("test clock", id.description, param: "test_clock", status: 400)
+        }
+        let whole = try await bring(clock.customers.map { .customer($0) }, to: .none)
+        let all = clock.customers.reversed().compactMap { whole.objects.records[$0.stem] }
+        let place = all.firstIndex { $0.stem == page.cursor?.position }
+        guard place != nil || page.cursor == nil else {
+            throw .noSuchCursor("customer", isBefore: page.isBefore)
+        }
+        let (shown, hasMore) = all.page(
+            page.limit, after: page.isBefore ? nil : place, before: page.isBefore ? place : nil
+        ) { record in
+            guard let details = Customer(record: record)?.details else { return false }
+            return record.created.isWithin(page.createdFrom, page.createdThrough)
+                && (email == nil || details.contact.email == email)
+        }
+        return try await answer(
+            listing: Array(shown), url: "/v1/customers", hasMore: hasMore, expansion)
+    }
+
     /// Searches: as with the public API, the address has to be written as the customer has it.
     fileprivate func customers(
         withEmail email: String, _ page: ObjectPage, _ expansion: Expansion
@@ -98,10 +142,14 @@ extension MerchantReader {
 extension ObjectSchema {
     static let customer: Self = Self(
         [.customers],
-        members: ["invoice_settings": .invoiceSettings],
+        members: [
+            "discount": .discount.alwaysNested, "invoice_settings": .invoiceSettings,
+            // Older keys lack the permissions of these two, so the writer asks for them.
+            "subscriptions": .list(.subscription.alwaysNested),
+            "test_clock": .testClock.alwaysNested,
+        ],
         leaves: """
-            address cash_balance default_source discount invoice_credit_balance shipping sources
-            subscriptions tax tax_ids test_clock
+            address cash_balance default_source invoice_credit_balance shipping sources tax tax_ids
             """)
 
     private static let invoiceSettings: Self = Self(

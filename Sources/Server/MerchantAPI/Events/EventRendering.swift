@@ -86,6 +86,10 @@ extension JSONWriter {
             if event.type == .mandateUpdated, case .method(let method) = shown {
                 return mandate(of: method)
             }
+            if [.discountCreated, .discountDeleted].contains(event.type) {
+                shown.toldDiscount?.write(to: &self, .none)
+                return
+            }
             self.record(shown)
         }
     }

@@ -85,8 +85,8 @@ extension ParameterFate {
             (
                 customers,
                 """
-                cash_balance invoice_prefix invoice_settings[custom_fields] invoice_settings[footer]
-                invoice_settings[rendering_options] next_invoice_sequence
+                cash_balance invoice_prefix invoice_settings[rendering_options]
+                next_invoice_sequence
                 """
             ),
             (pages, "invoice_creation[invoice_data] payment_method_collection subscription_data"),
@@ -96,7 +96,7 @@ extension ParameterFate {
             Sunny calculates and adds no tax, and the parameters that would switch it on are
             refused.
             """,
-            (customers, "tax tax_exempt tax_id_data"),
+            (customers, "tax tax_id_data"),
             (products, "tax_code tax_details"),
             ("POST prices", "product_data[tax_code] product_data[tax_details]"),
             (
@@ -156,6 +156,28 @@ extension ParameterFate {
             ),
             ("POST files", "file_link_data[expires_at] file_link_data[metadata]")),
         .ignored(
+            "Sunny calculates no tax, and has no meters whose usage could be cleared.",
+            (
+                subscriptions,
+                """
+                add_invoice_items[price_data][tax_behavior] automatic_tax[liability]
+                items[price_data][tax_behavior]
+                """
+            ),
+            (subscriptionItems, "price_data[tax_behavior]"),
+            ("POST subscriptions/:id", "items[clear_usage]"),
+            ("DELETE subscription_items/:id", "clear_usage")),
+        .ignored(
+            "No subscription is paid by this method here.",
+            (
+                subscriptions,
+                """
+                payment_settings[payment_method_options][METHOD]
+                payment_settings[payment_method_options][pix]
+                payment_settings[payment_method_options][upi]
+                """
+            )),
+        .ignored(
             "Sunny calculates no shipping.",
             (products, "package_dimensions")),
         .ignored(
@@ -169,8 +191,7 @@ extension ParameterFate {
             ("GET accounts", "created ending_before starting_after"),
             (
                 """
-                GET accounts/:id/external_accounts customers/:id/sources customers/:id/subscriptions
-                customers/:id/tax_ids
+                GET accounts/:id/external_accounts customers/:id/sources customers/:id/tax_ids
                 """,
                 "ending_before starting_after"
             )),

@@ -70,6 +70,8 @@ extension ParameterFate {
         checkout/sessions payment_links payment_links/:id
         """
     static let customers = "POST customers customers/:id"
+    static let subscriptions = "POST subscriptions subscriptions/:id"
+    static let subscriptionItems = "POST subscription_items subscription_items/:id"
     static let products = "POST products products/:id"
     static let methods = "POST payment_methods payment_methods/:id"
     static let refunds = "POST refunds charges/:id/refunds"

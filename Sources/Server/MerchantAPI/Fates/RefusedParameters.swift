@@ -217,8 +217,7 @@ extension ParameterFate {
                 line_items[adjustable_quantity] line_items[adjustable_quantity][enabled]=false
                 shipping_options=
                 """
-            ),
-            (customers, "coupon promotion_code")),
+            )),
         .refused(
             "Sunny has no subscriptions, invoices or balances of customers.",
             (pages, "invoice_creation invoice_creation[enabled]=false"),
@@ -227,7 +226,6 @@ extension ParameterFate {
             ("POST products", "default_price_data[recurring]="),
             ("GET prices", "recurring"),
             ("GET checkout/sessions", "subscription"),
-            (customers, "balance=0"),
             (refunds, "currency customer origin")),
         .refused(
             "A price is one amount for each unit, in one currency.",
@@ -285,8 +283,77 @@ extension ParameterFate {
                 """
             )),
         .refused(
-            "The test clock belongs to the whole cluster.",
-            ("POST customers GET customers", "test_clock")),
+            "Sunny has no connected accounts, and an account cannot stand in for a customer.",
+            (
+                subscriptions,
+                """
+                application_fee_percent=0| invoice_settings[issuer]
+                invoice_settings[issuer][type]=self on_behalf_of= transfer_data=
+                """
+            ),
+            ("POST subscriptions GET subscriptions", "customer_account")),
+        .refused(
+            "Sunny calculates no tax, and keeps no tax ids: give fixed tax rates.",
+            (subscriptions, "automatic_tax[enabled]=false invoice_settings[account_tax_ids]="),
+            ("GET subscriptions", "automatic_tax[enabled]=false")),
+        .refused(
+            """
+            A subscription is charged automatically, in advance, and once in each period. Sunny has
+            no send_invoice, meters, thresholds or schedules.
+            """,
+            (
+                subscriptions,
+                """
+                billing_schedules= billing_thresholds= collection_method=charge_automatically
+                days_until_due= items[billing_thresholds] pending_invoice_item_interval=
+                """
+            ),
+            (subscriptionItems, "billing_thresholds="),
+            ("GET subscriptions", "collection_method=charge_automatically")),
+        .refused(
+            "Discounts, trials and periods belong to the whole subscription, and not to an item.",
+            (
+                subscriptions,
+                """
+                add_invoice_items[discounts] add_invoice_items[period] items[current_trial]
+                items[discounts]
+                """
+            ),
+            (subscriptionItems, "current_trial discounts=")),
+        .refused(
+            """
+            Periods count from billing_cycle_anchor or from the end of a trial, and prorations
+            include their discounts.
+            """,
+            (
+                "POST subscriptions",
+                "billing_cycle_anchor_config billing_mode[flexible][proration_discounts]=included"
+            ),
+            (subscriptions, "trial_settings[end_behavior][billing_cycle_anchor]=now")),
+        .refused(
+            """
+            A subscription's invoices take their texts from the customer, and are paid by a default
+            payment method on the usual terms.
+            """,
+            (
+                subscriptions,
+                """
+                default_source= invoice_settings[custom_fields]= invoice_settings[description]=
+                invoice_settings[footer]=
+                payment_settings[payment_method_options][card][mandate_options]
+                payment_settings[payment_method_options][card][network]
+                payment_settings[payment_method_options][card][request_three_d_secure]=automatic
+                """
+            )),
+        .refused(
+            "A subscription resumes at once, and its invoice is collected like a renewal's.",
+            ("POST subscriptions/:id/resume", "payment_behavior")),
+        .refused(
+            "Only the fixed kinds of feedback are stored.",
+            (
+                "POST subscriptions/:id DELETE subscriptions/:id",
+                "cancellation_details[feedback_option]"
+            )),
         .refused(
             "The list cannot be filtered by it, and would show other objects too.",
             ("GET setup_intents", "customer payment_method"),

@@ -33,7 +33,8 @@ indirect enum CommandDraft: Sendable {
             .object(.createCustomer(_, let method)), .object(.setUp(_, let method)):
             method
         case .incrementPayment, .capturePayment, .cancelPayment, .createRefund, .cancelRefund,
-            .updateRefund, .updateCharge, .captureCharge, .answerDispute, .object(.command):
+            .updateRefund, .updateCharge, .captureCharge, .answerDispute, .object(.command),
+            .object(.subscription):
             nil
         }
     }
@@ -54,6 +55,7 @@ indirect enum CommandDraft: Sendable {
         case .createPayment(_, _, let confirm, _): confirm
         case .confirmPayment, .createCharge: true
         case .object(.setUp(let action, _)): action.confirms
+        case .object(.subscription(let draft)): draft.attemptsCharge
         default: false
         }
     }
@@ -77,6 +79,7 @@ indirect enum ObjectDraft: Sendable {
     case attachMethod(MethodDraft, to: CustomerID)
     case addNumber(CardDraft)
     case setUp(SetupOrder.Action, MethodDraft?)
+    case subscription(SubscriptionDraft)
     /// One without a card.
     case command(ObjectCommand)
 }

@@ -257,6 +257,8 @@ extension CommandDraft {
         case .object(.addNumber):
             guard let sealed else { preconditionFailure("a number that was not sealed") }
             return .object(.storedCard(.addNumber(sealed)))
+        case .object(.subscription(let draft)):
+            return .object(draft.objectCommand)
         case .object(.command(let command)):
             return .object(command)
         }
@@ -301,6 +303,9 @@ extension CommandDraft {
             if let error = setupError(intent) { return Answer(error, for: viewer) }
             return Answer(for: viewer) { $0.setup(intent, expansion) }
         case .record(let record):
+            if case .object(.subscription(let draft)) = self {
+                return draft.answer(record, expansion, for: viewer)
+            }
             return Answer(for: viewer) { $0.record(record, expansion) }
         case .refund(let payment, let number):
             precondition(

@@ -21,6 +21,13 @@ enum OlderRoutes {
             .findingID(by: dispute),
         .older("GET", "/v1/customers/:id/cards", of: "/v1/customers/:id/sources"),
         .older("GET", "/v1/customers/:id/bank_accounts", of: "/v1/customers/:id/sources"),
+        .older("POST", "/v1/customers/:id/subscriptions", of: "/v1/subscriptions"),
+        .older("GET", "/v1/customers/:id/subscriptions/:part", of: "/v1/subscriptions/:id")
+            .findingID(by: SubscriptionRoutes.findOfCustomer),
+        .older("POST", "/v1/customers/:id/subscriptions/:part", of: "/v1/subscriptions/:id")
+            .findingID(by: SubscriptionRoutes.findOfCustomer),
+        .older("DELETE", "/v1/customers/:id/subscriptions/:part", of: "/v1/subscriptions/:id")
+            .findingID(by: SubscriptionRoutes.findOfCustomer),
         .older("POST", "/v1/account", of: "/v1/accounts/:id")
             .findingID(by: ownAccount),
         .older("GET", "/v1/account/external_accounts", of: "/v1/accounts/:id/external_accounts")

@@ -181,7 +181,9 @@ extension CommandDraft {
         case .storedCard(let refusal): return APIError(refusal)
         case .privacy(let refusal): return APIError(refusal)
         case .catalog(let refusal): return error(for: refusal)
-        case .billing(let refusal): return APIError(refusal)
+        case .billing(let refusal):
+            guard case .object(.subscription(let draft)) = self else { return APIError(refusal) }
+            return draft.reworded(APIError(refusal))
         case .unserved(let reason): return APIError(reason)
         case .law(let rule): return APIError(unmet: rule)
         case .cardNumber(let field):

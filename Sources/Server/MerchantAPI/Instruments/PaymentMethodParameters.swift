@@ -80,6 +80,14 @@ enum PaymentMethodParameters {
             throw .noSuch("customer", customer, param: "customer", status: 400)
         }
         try parameters.finish()
+        // Programs test a refused card with this token. Sunny asks no issuer here, so every other
+        // declining card can be attached.
+        if ["pm_card_chargeDeclined", "pm_card_visa_chargeDeclined"].contains(text),
+            context.clusterVersion.supports(.billing)
+        {
+            throw .card(
+                "Your card was declined.", code: "card_declined", declineCode: "generic_decline")
+        }
         return .object(.attachMethod(method, to: id))
     }
 

@@ -43,6 +43,7 @@ extension MerchantReader {
                 price.amount ?? old.minorUnits, price.currency ?? old.currency.code,
                 in: clusterVersion)
             draft = .updatePayment(id, update, method)
+        case .object(.subscription(let given)): draft = try await given.completed(by: self)
         case .object(.command(.device(.register))):
             guard service.gateway.isOn(.devices, caller.merchant) else { throw .devicesNotEnabled }
         default: break

@@ -10,12 +10,15 @@ protocol APIObject {
     var shownID: String? { get }
     /// The objects that `expand` can show whole, each with the name of its member.
     var references: [(String, Reference?)] { get }
+    /// The objects that it always shows whole. It can do without them, as in an event.
+    func parts(for viewer: Viewer) -> [Reference]
     /// Writes its members into an object that the caller has opened.
     func write(to writer: inout JSONWriter, _ expansion: Expansion)
 }
 
 extension APIObject {
     var references: [(String, Reference?)] { [] }
+    func parts(for _: Viewer) -> [Reference] { [] }
 }
 
 extension JSONWriter {

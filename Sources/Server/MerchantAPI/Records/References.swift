@@ -41,12 +41,13 @@ extension MerchantReader {
     func bringReferences(
         of records: [MerchantRecord], to expansion: Expansion
     ) async throws(APIError) -> Expansion {
-        try await bring(records.flatMap { expansion.references(of: $0) }, to: expansion)
+        try await bring(
+            records.flatMap { expansion.references(of: $0) }, to: expansion, showing: records)
     }
 
     /// Fetches objects, then those that they refer to, as deep as a path can be.
     func bring(
-        _ first: [Reference], to expansion: Expansion
+        _ first: [Reference], to expansion: Expansion, showing records: [MerchantRecord] = []
     ) async throws(APIError) -> Expansion {
         var (whole, wanted) = (expansion, first)
         var asked: Set<Reference> = []
@@ -61,6 +62,14 @@ extension MerchantReader {
                 wanted += references
             }
         }
+        // In the order of their stems, so that a simulation repeats itself.
+        let brought = whole.objects.records.sorted { $0.key < $1.key }.map(\.value)
+        let parts = (records + brought)
+            .flatMap { $0.apiObject?.parts(for: viewer) ?? [] }
+            .filter { asked.insert($0).inserted }
+        guard !parts.isEmpty else { return whole }
+        // A failure here must not hide the outcome of a command.
+        for reply in await ask(all: parts.map(\.query)) { _ = whole.take(reply) }
         return whole
     }
 }

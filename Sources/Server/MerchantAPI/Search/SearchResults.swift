@@ -58,13 +58,14 @@ enum SearchResults {
         let page = try call.parameters.searchPage(kind, resource.prefix)
         guard case .objects(let records, let hasMore) = try await call.reader.search(page)
         else { throw .unavailable }
-        let whole = try await call.reader.bringReferences(of: records, to: call.expansion)
+        let whole = try await call.reader.bringReferences(
+            of: records, to: call.expansion["data"] ?? .none)
         let next = hasMore ? records.last?.stem?.text(prefix: resource.prefix) : nil
         let total = try await call.reader.totalCount(of: page, call.expansion)
         return Answer(for: call.viewer) { writer in
             writer.searchResult(url: "\(resource.url)/search", next: next, total) { writer in
                 for record in records {
-                    writer.object { $0.record(record, whole["data"] ?? .none) }
+                    writer.object { $0.record(record, whole) }
                 }
             }
         }
