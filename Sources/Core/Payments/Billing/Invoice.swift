@@ -82,10 +82,21 @@ public struct Invoice: Hashable, Sendable {
 
     /// Makes an invoice of `error_if_incomplete` invisible until it is paid. It has no number.
     public struct Tentative: Hashable, Sendable {
-        /// The version that a failure brings back; nil for a new subscription.
-        public var earlier: Subscription?
+        /// The subscription with the changes that the payment confirms; nil for a new one.
+        public var later: Subscription?
+        /// A failure deletes these items, and takes back these redemptions.
+        public var newItems: [InvoiceItemID] = []
+        public var redeemed: [Discount] = []
 
         public init() {}
+    }
+
+    /// The party that an attempt waits for, after its first answer.
+    public enum Wait: String, Sendable, BinaryCodable {
+        /// To pass a challenge.
+        case payer
+        /// To settle a debit.
+        case bank
     }
 
     public let id: InvoiceID
@@ -102,6 +113,10 @@ public struct Invoice: Hashable, Sendable {
     public var finalization: Finalization?
     public var tentative: Tentative?
     public var collection = Collection.none
+    /// The schedule or the hold that goes on if the requested or running attempt fails. For a draft
+    /// it is `held` if finalization shall lead there.
+    public var interrupted = Collection.none
+    public var waitsFor: Wait?
     /// The time of its next step by the clock of its mode; nil while only a test clock moves it.
     public var due: Timestamp?
     public var autoAdvance = false
@@ -117,6 +132,10 @@ public struct Invoice: Hashable, Sendable {
     /// The customer's balance while it is a draft.
     public var draftBalance: Int64 = 0
     public var amountPaid: Int64 = 0
+    /// Money that has arrived beyond the amount due, and has gone to the customer's balance.
+    public var amountOverpaid: Int64 = 0
+    /// Whether an attempt has begun, or none was needed.
+    public var isAttempted = false
     /// The first attempt and the automatic ones.
     public var attemptCount = 0
     /// All attempts that have failed, or have needed the payer. It only rises.
@@ -163,6 +182,15 @@ public struct Invoice: Hashable, Sendable {
 
     public var paidAt: Timestamp? { if case .paid(let time, _) = status { time } else { nil } }
     public var voidedAt: Timestamp? { if case .void(let time) = status { time } else { nil } }
+
+    /// Whether an attempt is requested, or has had no answer yet.
+    public var awaitsAnswer: Bool {
+        switch collection {
+        case .requested: true
+        case .running: waitsFor == nil
+        case .none, .finalizes, .scheduled, .closing, .held: false
+        }
+    }
 
     /// Whether a payment may be confirmed for it.
     public var takesMoney: Bool {
@@ -226,7 +254,7 @@ extension Invoice: StoredRecord {
         (copy.recipient, copy.shipping, copy.isErased) = (BillingDetails(), nil, true)
         (copy.description, copy.footer, copy.customFields) = (nil, nil, [])
         (copy.metadata, copy.subscriptionMetadata) = ([], [])
-        copy.tentative?.earlier = tentative?.earlier?.erased
+        copy.tentative?.later = tentative?.later?.erased
         for place in lines.indices { copy.lines[place].billed = lines[place].billed.erased }
         return copy
     }
@@ -261,9 +289,10 @@ extension Invoice: BinaryCodable {
         writer.fields(id, owner, created, customer)
         writer.fields(currency, reason, period, origin)
         writer.fields(version, status, finalization, tentative)
-        writer.fields(collection, due, autoAdvance, subscription)
-        writer.fields(subscriptionMetadata, testClock, lines, nextLineNumber)
-        writer.fields(discounts, taxRates, draftBalance, amountPaid)
+        writer.fields(collection, interrupted, waitsFor, due)
+        writer.fields(autoAdvance, subscription, subscriptionMetadata, testClock)
+        writer.fields(lines, nextLineNumber, discounts, taxRates)
+        writer.fields(draftBalance, amountPaid, amountOverpaid, isAttempted)
         writer.fields(attemptCount, failureCount, chargeNumber, followedVersion)
         writer.fields(refusedMethod, defaultMethod, markedUncollectible, recipient)
         writer.fields(shipping, taxExemption, description, footer)
@@ -284,6 +313,8 @@ extension Invoice: BinaryCodable {
         finalization = try reader.field()
         tentative = try reader.field()
         collection = try reader.field()
+        interrupted = try reader.field()
+        waitsFor = try reader.field()
         due = try reader.field()
         autoAdvance = try reader.field()
         subscription = try reader.field()
@@ -295,6 +326,8 @@ extension Invoice: BinaryCodable {
         taxRates = try reader.field()
         draftBalance = try reader.field()
         amountPaid = try reader.field()
+        amountOverpaid = try reader.field()
+        isAttempted = try reader.field()
         attemptCount = try reader.field()
         failureCount = try reader.field()
         chargeNumber = try reader.field()
@@ -388,11 +421,13 @@ extension Invoice.Collection: BinaryCodable {
 
 extension Invoice.Tentative: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(earlier)
+        writer.fields(later, newItems, redeemed)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        earlier = try reader.field()
+        later = try reader.field()
+        newItems = try reader.field()
+        redeemed = try reader.field()
     }
 }
 

@@ -10,6 +10,8 @@ public struct InvoiceItemUpdate: Hashable, Sendable {
     public var unitAmount: DecimalAmount?
     public var isUnitAmountNegative = false
     public var price: PriceSource?
+    /// Of an inline price.
+    public var taxBehavior: Price.TaxBehavior?
     public var quantity: Int64?
     public var period: Period?
     public var isDiscountable: Bool?
@@ -102,8 +104,8 @@ public struct InvoicePreview: Hashable, Sendable {
 extension InvoiceItemUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(amount, unitAmount, isUnitAmountNegative, price)
-        writer.fields(quantity, period, isDiscountable, taxRates)
-        writer.fields(description, metadata)
+        writer.fields(taxBehavior, quantity, period, isDiscountable)
+        writer.fields(taxRates, description, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -111,6 +113,7 @@ extension InvoiceItemUpdate: BinaryCodable {
         unitAmount = try reader.field()
         isUnitAmountNegative = try reader.field()
         price = try reader.field()
+        taxBehavior = try reader.field()
         quantity = try reader.field()
         period = try reader.field()
         isDiscountable = try reader.field()

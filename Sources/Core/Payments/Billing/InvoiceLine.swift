@@ -34,6 +34,8 @@ public struct InvoiceLine: Hashable, Sendable {
     public var subscription: SubscriptionID?
     public var reductions: [Reduction] = []
     public var taxes: [Tax] = []
+    /// The inclusive taxes that an exempt customer does not pay. Its `taxes` are all zero.
+    public var exemptedTax: Int64 = 0
 
     public init(number: Int, billed: BilledAmount) {
         self.number = number
@@ -49,7 +51,9 @@ public struct InvoiceLine: Hashable, Sendable {
         taxes.reduce(0) { $0 + ($1.isInclusive ? $1.amount : 0) }
     }
     /// With discounts and all taxes.
-    public var total: Int64 { billed.amount - discountAmount + taxAmount - inclusiveTaxAmount }
+    public var total: Int64 {
+        billed.amount - discountAmount + taxAmount - inclusiveTaxAmount - exemptedTax
+    }
 }
 
 // MARK: Binary forms
@@ -57,7 +61,7 @@ public struct InvoiceLine: Hashable, Sendable {
 extension InvoiceLine: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(number, billed, item, subscription)
-        writer.fields(reductions, taxes)
+        writer.fields(reductions, taxes, exemptedTax)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -67,6 +71,7 @@ extension InvoiceLine: BinaryCodable {
         subscription = try reader.field()
         reductions = try reader.field()
         taxes = try reader.field()
+        exemptedTax = try reader.field()
     }
 }
 

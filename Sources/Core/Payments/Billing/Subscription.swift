@@ -132,6 +132,10 @@ public struct Subscription: Hashable, Sendable {
     public var latestInvoice: InvoiceID?
     /// Its invoices that still advance by themselves, oldest first.
     public var invoices: [InvoiceID] = []
+    /// Whether its next period, or its expiry, waits for an attempt of one of these.
+    public var isWaiting = false
+    /// An anchor before which no time is billed, as it was set without proration.
+    public var freeUntil: Timestamp?
     public var description: String?
     public var metadata: Metadata = []
     public var isErased = false
@@ -241,8 +245,8 @@ extension Subscription: BinaryCodable {
         writer.fields(nextItemNumber, trial, trialEnding, isTrialEndTold)
         writer.fields(cancellation, cancellationDetails, collectionPause, defaultMethod)
         writer.fields(savesDefaultMethod, methodTypes, pendingSetup, discounts)
-        writer.fields(taxRates, latestInvoice, invoices, description)
-        writer.fields(metadata, isErased)
+        writer.fields(taxRates, latestInvoice, invoices, isWaiting)
+        writer.fields(freeUntil, description, metadata, isErased)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -277,6 +281,8 @@ extension Subscription: BinaryCodable {
         taxRates = try reader.field()
         latestInvoice = try reader.field()
         invoices = try reader.field()
+        isWaiting = try reader.field()
+        freeUntil = try reader.field()
         description = try reader.field()
         metadata = try reader.field()
         isErased = try reader.field()

@@ -34,6 +34,8 @@ public struct ItemChange: Hashable, Sendable {
     public var id: SubscriptionItemID?
     public var isDeleted = false
     public var price: PriceSource?
+    /// Of an inline price.
+    public var taxBehavior: Price.TaxBehavior?
     public var quantity: Int64?
     public var taxRates: [TaxRateID]?
     public var metadata = MetadataUpdate.none
@@ -149,14 +151,15 @@ extension PriceSource: BinaryCodable {
 
 extension ItemChange: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(id, isDeleted, price, quantity)
-        writer.fields(taxRates, metadata)
+        writer.fields(id, isDeleted, price, taxBehavior)
+        writer.fields(quantity, taxRates, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         id = try reader.field()
         isDeleted = try reader.field()
         price = try reader.field()
+        taxBehavior = try reader.field()
         quantity = try reader.field()
         taxRates = try reader.field()
         metadata = try reader.field()
