@@ -21,6 +21,8 @@ extension APIRoute {
         CheckoutRoutes.all,
         CatalogRoutes.all,
         SubscriptionRoutes.all,
+        PlanRoutes.all,
+        TermsRoutes.all,
         EventRoutes.all,
         WebhookRoutes.all,
         BalanceRoutes.all,
@@ -65,7 +67,12 @@ extension MerchantRecord {
 
         case .invoice, .invoiceItem, .customerTransaction: nil
 
-        case .coupon, .promotionCode, .taxRate, .testClock, .billingSettings: nil
+        case .coupon(let coupon): coupon
+        case .promotionCode(let code): code
+        case .taxRate(let rate): rate
+        case .testClock(let clock): clock
+        case .billingSettings(let settings): settings
+        case .promotionCodeEntry: nil
 
         case .invoiceCounter: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
@@ -95,7 +102,11 @@ extension RecordKind {
 
         case .invoice, .invoiceItem, .customerTransaction: nil
 
-        case .coupon, .promotionCode, .taxRate, .testClock: nil
+        case .coupon: TermsRoutes.coupons
+        case .promotionCode: TermsRoutes.codes
+        case .taxRate: TermsRoutes.taxRates
+        case .testClock: TermsRoutes.clocks
+        case .promotionCodeEntry: nil
 
         case .billingSettings, .invoiceCounter: nil
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,

@@ -60,7 +60,8 @@ extension MerchantRecord {
             (list.isActive, list.type) = (product.isActive, product.sort.rawValue)
             (list.isShippable, list.url) = (product.isShippable, product.url)
         } else if case .price(let price) = self {
-            (list.isActive, list.type) = (price.isActive, "one_time")
+            (list.isActive, list.type) = (price.isActive, price.type)
+            list.interval = price.recurring?.interval
             (list.product, list.currency) = (price.product, price.currency)
         }
         return list.filters
@@ -72,6 +73,7 @@ extension CatalogList {
         ListFilter.all([
             "active": isActive?.description, "type": type, "shippable": isShippable?.description,
             "url": url, "product": product?.description, "currency": currency?.code,
+            "interval": interval?.rawValue,
         ])
     }
 }

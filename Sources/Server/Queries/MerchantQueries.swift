@@ -16,6 +16,9 @@ extension Replica where Machine == GatewayMachine {
         {
             return .failure(.keyEnded)
         }
+        if let reply = await TermsQueries.answer(query, of: MerchantMode(asker), scan) {
+            return reply
+        }
         if let app = AppView(ofCaller: asker.keyDigest, in: self),
             let reply = await app.answer(query, of: MerchantMode(asker), scan)
         {

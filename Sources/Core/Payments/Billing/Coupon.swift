@@ -30,6 +30,8 @@ public struct Coupon: Hashable, Sendable {
     public var products: [ProductID] = []
     public var metadata: Metadata = []
     public var isDeleted = false
+    /// Whether `redeemBy` had passed when this copy was read, as rendering has no clock.
+    public var hasLapsed = false
 
     public init(
         id: String, stem: IdentifierStem, owner: MerchantMode, created: Timestamp,
@@ -46,6 +48,13 @@ public struct Coupon: Hashable, Sendable {
     /// Whether it can still be redeemed.
     public func isValid(at now: Timestamp) -> Bool {
         !isDeleted && redemptionCount < redemptionCountMax ?? .max && now <= redeemBy ?? now
+    }
+
+    /// The copy to show at a time.
+    public func shown(at now: Timestamp) -> Coupon {
+        var copy = self
+        copy.hasLapsed = now > redeemBy ?? now
+        return copy
     }
 }
 
@@ -106,7 +115,7 @@ extension Coupon: BinaryCodable {
         writer.fields(id, stem, owner, created)
         writer.fields(reduction, duration, version, name)
         writer.fields(redeemBy, redemptionCountMax, redemptionCount, products)
-        writer.fields(metadata, isDeleted)
+        writer.fields(metadata, isDeleted, hasLapsed)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -124,6 +133,7 @@ extension Coupon: BinaryCodable {
         products = try reader.field()
         metadata = try reader.field()
         isDeleted = try reader.field()
+        hasLapsed = try reader.field()
     }
 }
 

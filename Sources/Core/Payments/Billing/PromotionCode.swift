@@ -28,6 +28,31 @@ public struct PromotionCode: Hashable, Sendable {
         self.code = code
         self.coupon = coupon
     }
+
+    /// Whether it can be redeemed, as far as that depends on no purchase. Its coupon must be the
+    /// present one.
+    public func isUsable(at now: Timestamp) -> Bool {
+        isActive && redemptionCount < redemptionCountMax ?? .max && now <= expires ?? now
+            && coupon.isValid(at: now)
+    }
+
+    /// The same with the present state of its coupon, given the row of the coupon's id.
+    public func following(_ stored: Coupon?) -> PromotionCode {
+        var copy = self
+        if let stored, stored.created == coupon.created {
+            copy.coupon = stored
+        } else {
+            copy.coupon.isDeleted = true
+        }
+        return copy
+    }
+
+    /// The copy to show at a time: it is active only while it can be redeemed.
+    public func shown(at now: Timestamp) -> PromotionCode {
+        var copy = self
+        (copy.isActive, copy.coupon) = (isUsable(at: now), coupon.shown(at: now))
+        return copy
+    }
 }
 
 extension PromotionCode: StoredRecord {

@@ -15,7 +15,7 @@ extension MerchantRecord {
         case (.currency, .price(let price)): price.currency.code
         case (.lookupKey, .price(let price)): price.lookupKey
         case (.product, .price(let price)): price.product.description
-        case (.type, .price): "one_time"
+        case (.type, .price(let price)): price.type
         default: nil
         }
     }

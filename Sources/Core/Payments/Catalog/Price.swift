@@ -37,6 +37,9 @@ public struct Price: Hashable, Sendable {
         take(new.details)
     }
 
+    /// As the public API writes it.
+    public var type: String { recurring == nil ? "one_time" : "recurring" }
+
     /// The next version; the same where nothing changes.
     public func applying(_ update: PriceUpdate) -> Price {
         var next = self

@@ -41,6 +41,7 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case customerTransaction(CustomerTransaction)
     indirect case coupon(Coupon)
     indirect case promotionCode(PromotionCode)
+    indirect case promotionCodeEntry(PromotionCodeEntry)
     indirect case taxRate(TaxRate)
     indirect case testClock(TestClock)
     indirect case billingSettings(BillingSettings)
@@ -92,6 +93,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .customerTransaction(let record): visitor.visit(record) { .customerTransaction($0) }
         case .coupon(let record): visitor.visit(record) { .coupon($0) }
         case .promotionCode(let record): visitor.visit(record) { .promotionCode($0) }
+        case .promotionCodeEntry(let record): visitor.visit(record) { .promotionCodeEntry($0) }
         case .taxRate(let record): visitor.visit(record) { .taxRate($0) }
         case .testClock(let record): visitor.visit(record) { .testClock($0) }
         case .billingSettings(let record): visitor.visit(record) { .billingSettings($0) }
@@ -140,6 +142,7 @@ extension MerchantRecord: BinaryCodable {
         case .customerTransaction(let record): writer.fields(record)
         case .coupon(let record): writer.fields(record)
         case .promotionCode(let record): writer.fields(record)
+        case .promotionCodeEntry(let record): writer.fields(record)
         case .taxRate(let record): writer.fields(record)
         case .testClock(let record): writer.fields(record)
         case .billingSettings(let record): writer.fields(record)
@@ -187,6 +190,7 @@ extension MerchantRecord: BinaryCodable {
         case .customerTransaction: self = .customerTransaction(try reader.field())
         case .coupon: self = .coupon(try reader.field())
         case .promotionCode: self = .promotionCode(try reader.field())
+        case .promotionCodeEntry: self = .promotionCodeEntry(try reader.field())
         case .taxRate: self = .taxRate(try reader.field())
         case .testClock: self = .testClock(try reader.field())
         case .billingSettings: self = .billingSettings(try reader.field())

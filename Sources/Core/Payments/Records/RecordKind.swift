@@ -43,6 +43,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case subscription = 170
     case invoice, invoiceItem, customerTransaction, coupon, promotionCode, taxRate, testClock
     case billingSettings, invoiceCounter
+    case promotionCodeEntry = 180
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -113,6 +114,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             RecordSchema(.init(record: 135), needs: .deferredPayments)
         case .firewallBook: RecordSchema(.init(record: 220), needs: .firewall)
         case .flagBook: RecordSchema(.init(record: 162), needs: .featureFlags)
+        case .promotionCodeEntry: RecordSchema(.init(record: rawValue), needs: .billing)
         case .storedCard, .cardRelease:
             RecordSchema(.init(record: rawValue), needs: .cardReferences)
         case .credentialBook: RecordSchema(.init(record: 65), needs: .processors)
@@ -179,6 +181,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             .init(.followsMerchant, .named, setting, .noPerson, .absent)
         case .paymentLink, .product, .price:
             .init(.followsMerchant, .named, catalog, .noPerson, .searched)
+        case .promotionCodeEntry: .init(.followsMerchant, .replayed, catalog, .noPerson, .absent)
         case .lookupKey:
             .init(
                 .followsMerchant, .lost(because: "its price is named"), catalog, .noPerson, .absent)

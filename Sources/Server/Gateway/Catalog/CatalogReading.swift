@@ -4,7 +4,7 @@ package import Primitives
 package import StateStore
 import Vault
 
-// Reads products and prices from a replica.
+// Reads products, prices, coupons and promotion codes from a replica.
 
 extension MerchantMode {
     /// The name of the row for a text that the merchant chose. The digest is cryptographic, so
@@ -19,6 +19,10 @@ extension MerchantMode {
         }
         return stem
     }
+
+    /// Differs from the stem of a product with the same id, as expansions go by stems alone.
+    package func stem(ofCoupon id: String) -> IdentifierStem { stem(of: "coupon:\(id)") }
+    package func stem(ofCode text: String) -> IdentifierStem { stem(of: text.uppercased()) }
 }
 
 extension Replica where Machine == GatewayMachine {
@@ -29,7 +33,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// Nil also for that of another merchant or mode.
-    func price(_ id: PriceID, of owner: MerchantMode) async -> Price? {
+    package func price(_ id: PriceID, of owner: MerchantMode) async -> Price? {
         let price: Price? = await stored(id.stem)
         return price?.owner == owner ? price : nil
     }
@@ -39,6 +43,39 @@ extension Replica where Machine == GatewayMachine {
             let price = await price(entry.price, of: owner)
         else { return nil }
         return price.lookupKey == key ? price : nil
+    }
+
+    /// Also a deleted one.
+    package func coupon(_ id: String, of owner: MerchantMode) async -> Coupon? {
+        let coupon: Coupon? = await stored(owner.stem(ofCoupon: id))
+        return coupon?.owner == owner ? coupon : nil
+    }
+
+    /// With the present state of its coupon.
+    package func promotionCode(
+        _ id: PromotionCodeID, of owner: MerchantMode
+    ) async -> PromotionCode? {
+        guard let code: PromotionCode = await stored(id.stem), code.owner == owner else {
+            return nil
+        }
+        return code.following(await coupon(code.coupon.id, of: owner))
+    }
+
+    /// The code that a payer can redeem by its text, in any case of its letters.
+    package func promotionCode(
+        named text: String, for customer: CustomerID?, of owner: MerchantMode, at now: Timestamp
+    ) async -> PromotionCode? {
+        let entry: PromotionCodeEntry? = await stored(owner.stem(ofCode: text))
+        for holder in (entry?.holders ?? []).reversed()
+        where holder.customer == nil || holder.customer == customer {
+            let code = await promotionCode(holder.code, of: owner)
+            if code?.isUsable(at: now) == true { return code }
+        }
+        return nil
+    }
+
+    package func billingSettings(of owner: MerchantMode) async -> BillingSettings {
+        await stored(of: owner) ?? BillingSettings(owner: owner)
     }
 }
 

@@ -62,7 +62,7 @@ package enum Lane: Hashable, Comparable, Sendable {
         .record(RecordID(.setupIntent, id.stem))
     }
 
-    static func product(_ id: ProductID, of owner: MerchantMode) -> Lane {
+    package static func product(_ id: ProductID, of owner: MerchantMode) -> Lane {
         .record(RecordID(.product, owner.stem(of: id.description)))
     }
 

@@ -16,7 +16,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// For a kind of which each owner has one.
-    func stored<Record: StoredRecord>(of owner: MerchantMode) async -> Record? {
+    package func stored<Record: StoredRecord>(of owner: MerchantMode) async -> Record? {
         await fetch(.record(Record.kind, of: owner, in: group))?.record.flatMap {
             Record(record: $0)
         }

@@ -175,7 +175,6 @@ package actor MerchantActor: LoopActor {
         case .team(let command): change = ChangeTeam(command: command)
         case .rules(let rules): change = ChangeRules(change: rules)
         case .lists(let lists): change = ChangeValueLists(change: lists)
-        case .catalog(let command): change = ChangeCatalog(command: command)
         case .createCustomer(let update, let source):
             change = CreateCustomer(update: update, source: source)
         case .updateCustomer(let id, let update): change = UpdateCustomer(id: id, update: update)
@@ -197,7 +196,7 @@ package actor MerchantActor: LoopActor {
             return await ProofUse(use: use, start: start, end: end).store(under: key, in: shard)
         case .storedCard(let command):
             return await shard.storedCards?.run(command, in: context) ?? .failure(.unavailable)
-        case .billing:
+        case .catalog, .terms, .billing:
             return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
         case .money(let command): return await passToTreasury(command, request, key)
         }

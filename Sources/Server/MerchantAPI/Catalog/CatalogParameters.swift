@@ -11,7 +11,7 @@ enum CatalogParameters {
         product.sort = try parameters.word("type", of: Product.Sort.allCases) ?? .service
         let price =
             try parameters.group("default_price_data")
-            ? try parameters.newPrice { "default_price_data[\($0)]" } : nil
+            ? try parameters.newPrice(in: context) { "default_price_data[\($0)]" } : nil
         return try finish(.createProduct(product, defaultPrice: price), parameters)
     }
 
@@ -39,7 +39,7 @@ enum CatalogParameters {
     static func createPrice(
         _: String, _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> CommandDraft {
-        var price = try parameters.newPrice { $0 }
+        var price = try parameters.newPrice(in: context) { $0 }
         try parameters.readLabels(into: &price.details)
         switch (try parameters.text("product"), try parameters.group("product_data")) {
         case (let text?, false):
@@ -76,6 +76,39 @@ enum CatalogParameters {
         return try finish(.updatePrice(id, update), parameters)
     }
 
+    static func createPlan(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        // A plan's amounts have no `unit_` in their names, and its period is not nested.
+        var price = try parameters.newPrice(in: context) {
+            $0.hasPrefix("unit_") ? String($0.dropFirst(5)) : $0
+        }
+        price.recurring = try parameters.period { $0 }
+        price.details.isActive = try parameters.boolean("active")
+        price.details.nickname = try parameters.textUpdate("nickname")
+        guard parameters.has("product") else {
+            guard try parameters.group("product") else { throw .missing("product") }
+            let product = try parameters.newProduct(in: context) { "product[\($0)]" }
+            return try finish(.createPriceAndProduct(price, product), parameters)
+        }
+        let text = try parameters.required("product")
+        guard let id = ProductID(text) else {
+            throw .noSuch("product", text, param: "product", status: 400)
+        }
+        return try finish(.createPrice(price, of: id), parameters)
+    }
+
+    static func updatePlan(
+        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        var update = PriceUpdate()
+        update.isActive = try parameters.boolean("active")
+        update.metadata = try parameters.metadataUpdate()
+        update.nickname = try parameters.textUpdate("nickname")
+        let id = PriceID(stem: try PlanRoutes.resource.stem(text))
+        return try finish(.updatePrice(id, update), parameters)
+    }
+
     private static func finish(
         _ command: CatalogCommand, _ parameters: Parameters
     ) throws(APIError) -> CommandDraft {
@@ -94,7 +127,7 @@ extension Parameters {
         case (nil, nil): throw .missing(whole)
         case (_?, _?):
             throw .invalid(
-                "You may only specify one of these parameters: unit_amount, unit_amount_decimal.",
+                "You may only specify one of these parameters: \(whole), \(decimal).",
                 param: whole)
         case (let units?, nil):
             if let amount = DecimalAmount(minorUnits: units) { return amount }
@@ -199,7 +232,42 @@ extension Parameters {
         return features
     }
 
-    fileprivate mutating func newPrice(_ name: (String) -> String) throws(APIError) -> NewPrice {
+    /// The group `recurring` of a price; nil when it was not sent.
+    mutating func recurrence(_ name: String) throws(APIError) -> Recurrence? {
+        try group(name) ? try period { "\(name)[\($0)]" } : nil
+    }
+
+    fileprivate mutating func period(_ name: (String) -> String) throws(APIError) -> Recurrence {
+        guard let interval = try word(name("interval"), of: Recurrence.Interval.allCases) else {
+            throw .missing(name("interval"))
+        }
+        let countMax: Int64 =
+            switch interval {
+            case .day: 1095
+            case .week: 156
+            case .month: 36
+            case .year: 3
+            }
+        let count = try positiveInteger(name("interval_count")) ?? 1
+        guard count <= countMax else {
+            throw .invalid(
+                "A period is at most three years long: \(countMax) of the interval \(interval).",
+                param: name("interval_count"))
+        }
+        var recurrence = Recurrence(interval: interval, count: Int(count))
+        if let days = try integer(name("trial_period_days")) {
+            guard (0...730).contains(days) else {
+                throw .invalid(
+                    "A trial has from 0 to 730 days.", param: name("trial_period_days"))
+            }
+            recurrence.trialDays = days > 0 ? Int(days) : nil
+        }
+        return recurrence
+    }
+
+    fileprivate mutating func newPrice(
+        in context: ReadingContext, _ name: (String) -> String
+    ) throws(APIError) -> NewPrice {
         let currency = try currency(name("currency"))
         guard currency.isCurrent else {
             throw .invalid(
@@ -210,6 +278,10 @@ extension Parameters {
             throw .amountInexact(step: currency.amountStep, currency, param: name("unit_amount"))
         }
         price.details = try priceUpdate(name)
+        price.recurring = try recurrence(name("recurring"))
+        guard price.recurring == nil || context.clusterVersion.supports(.billing) else {
+            throw .beingUpdated
+        }
         return price
     }
 

@@ -68,9 +68,32 @@ extension Price: APIObject {
         writer.metadata(metadata)
         writer.member("nickname", nickname)
         writer.reference("product", product.description, stem: productStem, expansion["product"])
-        for name in ["recurring", "tiers_mode", "transform_quantity"] { writer.null(name) }
-        writer.member("type", "one_time")
+        if let recurring {
+            writer.object("recurring", recurring.write)
+        } else {
+            writer.null("recurring")
+        }
+        for name in ["tiers_mode", "transform_quantity"] { writer.null(name) }
+        writer.member("type", type)
         writeAmount(to: &writer)
+    }
+
+    /// Writes a recurring price in the older shape of a plan.
+    func writePlan(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.member("id", id.description)
+        writer.member("object", "plan")
+        writer.member("active", isActive)
+        writer.member("amount", unitAmount.minorUnits)
+        writer.member("amount_decimal", unitAmount.description)
+        writer.member("billing_scheme", "per_unit")
+        writer.member("created", created.seconds)
+        writer.member("currency", currency.code)
+        writer.member("livemode", owner.isLive)
+        writer.metadata(metadata)
+        writer.member("nickname", nickname)
+        writer.reference("product", product.description, stem: productStem, expansion["product"])
+        for name in ["tiers_mode", "transform_usage"] { writer.null(name) }
+        recurring?.write(to: &writer)
     }
 
     private func writeAmount(to writer: inout JSONWriter) {
@@ -78,6 +101,17 @@ extension Price: APIObject {
         writer.member("tax_behavior", taxBehavior.rawValue)
         writer.member("unit_amount", unitAmount.minorUnits)
         writer.member("unit_amount_decimal", unitAmount.description)
+    }
+}
+
+extension Recurrence {
+    func write(to writer: inout JSONWriter) {
+        if writer.version.precedes(.itemPeriods) { writer.null("aggregate_usage") }
+        writer.member("interval", interval.rawValue)
+        writer.member("interval_count", Int64(count))
+        writer.null("meter")
+        writer.member("trial_period_days", trialDays.map { Int64($0) })
+        writer.member("usage_type", "licensed")
     }
 }
 

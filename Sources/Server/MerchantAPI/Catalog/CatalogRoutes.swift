@@ -82,24 +82,41 @@ enum CatalogRoutes {
         if call.parameters.has("currency") {
             list.currency = try call.parameters.currency("currency")
         }
-        if let text = try call.parameters.text("product") {
-            guard let product = try await call.reader.product(text) else {
-                throw .noSuch("product", text, param: "product", status: 400)
-            }
-            list.product = product.id
+        list.interval = try call.parameters.word(
+            "recurring[interval]", of: Recurrence.Interval.allCases)
+        if try call.parameters.choice("recurring[usage_type]", of: [("licensed", true)]) != nil {
+            list.type = list.type ?? "recurring"
         }
+        guard list.interval == nil || call.reader.clusterVersion.supports(.billing) else {
+            throw .beingUpdated
+        }
+        list.product = try await product(filtering: &call)
         return try await answer(list, prices, &call)
+    }
+
+    static func product(filtering call: inout APICall) async throws(APIError) -> ProductID? {
+        guard let text = try call.parameters.text("product") else { return nil }
+        guard let product = try await call.reader.product(text) else {
+            throw .noSuch("product", text, param: "product", status: 400)
+        }
+        return product.id
     }
 
     private static func answer(
         _ list: CatalogList, _ resource: RecordResource, _ call: inout APICall
     ) async throws(APIError) -> Answer {
+        let (records, hasMore) = try await page(of: list, resource, &call)
+        return try await call.reader.answer(
+            listing: records, url: resource.url, hasMore: hasMore, call.expansion)
+    }
+
+    static func page(
+        of list: CatalogList, _ resource: RecordResource, _ call: inout APICall
+    ) async throws(APIError) -> ([MerchantRecord], hasMore: Bool) {
         let page = try call.parameters.page(of: list, resource.name) { ProductID($0)?.description }
         try call.parameters.finish()
         switch try await call.reader.ask(.catalog(page)) {
-        case .objects(let records, let hasMore):
-            return try await call.reader.answer(
-                listing: records, url: resource.url, hasMore: hasMore, call.expansion)
+        case .objects(let records, let hasMore): return (records, hasMore)
         case .noSuchObject: throw .noSuchCursor(resource.name, isBefore: page.isBefore)
         default: throw .unavailable
         }

@@ -83,6 +83,9 @@ extension JSONWriter {
             // A deletion shows what was there.
             let showsEarlier = before || event.type.isDeletion
             let shown = showsEarlier ? earlier ?? record : record
+            if case .price(let price) = shown, [.planCreated, .planUpdated].contains(event.type) {
+                return price.writePlan(to: &self, .none)
+            }
             if event.type == .mandateUpdated, case .method(let method) = shown {
                 return mandate(of: method)
             }

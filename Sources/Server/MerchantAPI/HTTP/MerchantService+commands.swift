@@ -76,6 +76,9 @@ extension MerchantService {
                 presented = try await exchange.match?.route.presenter?(record, draft, reader)
                 expansion = try await reader.bringReferences(of: [record], to: expansion)
             }
+            if case .record(.price(let price)) = outcome, PlanRoutes.has(exchange.match?.route) {
+                presented = Answer(for: viewer) { price.writePlan(to: &$0, expansion) }
+            }
             var answer = presented ?? draft.answer(outcome, expansion, for: viewer)
             answer.replayOf = replayOf
             answer.outcome = outcome

@@ -29,21 +29,38 @@ package enum RequestPath {
         return segments
     }
 
-    /// Products of the public API that are no part of a gateway, by their first segments.
+    /// Products of the public API that this gateway lacks, by their first segments.
     private static let foreign: [(name: String, segments: [Substring])] = [
-        ("Subscriptions", ["subscriptions", "subscription_items", "subscription_schedules"]),
-        ("Invoices", ["invoices", "invoiceitems", "credit_notes", "quotes"]),
-        ("Plans, coupons and tax rates", ["plans", "coupons", "tax_rates"]),
+        ("Subscription schedules", ["subscription_schedules"]),
+        ("Credit notes", ["credit_notes"]),
+        ("Quotes", ["quotes"]),
+        ("Meters, credit grants and usage alerts", ["billing"]),
+        ("Entitlements", ["entitlements"]),
+        ("Templates of invoices", ["invoice_rendering_templates"]),
+        ("Automatic tax, tax codes and tax ids", ["tax", "tax_codes", "tax_ids"]),
         (
             "Connect's accounts and transfers",
             ["accounts", "account_links", "application_fees", "transfers", "topups"]
         ),
     ]
 
+    /// Parts of resources that this gateway has, by their first and last segments.
+    private static let foreignParts: [String: String] = [
+        "subscription_items usage_records": "Usage records",
+        "subscription_items usage_record_summaries": "Usage records",
+        "customers tax_ids": "Tax ids",
+        "invoices send": "Invoices that are sent (send_invoice)",
+    ]
+
     static func unrecognized(_ request: APIRequest) -> APIError {
-        let resource = request.path.split(separator: "/").dropFirst().first ?? ""
-        let refusal = foreign.first { $0.segments.contains(resource) }.map {
-            "\($0.name) are not supported by this gateway."
+        let segments = request.path.split(separator: "/").dropFirst()
+        let resource = segments.first ?? ""
+        let name =
+            foreign.first { $0.segments.contains(resource) }?.name
+            ?? foreignParts["\(resource) \(segments.last ?? "")"]
+        var refusal = name.map { "\($0) are not supported by this gateway." }
+        if request.method == "DELETE", resource == "plans" {
+            refusal = "A plan is a price, which is never deleted. Archive it with active=false."
         }
         let lacksID = request.path.utf8.last == UInt8(ascii: "/") || request.path.contains("//")
         let remedy =

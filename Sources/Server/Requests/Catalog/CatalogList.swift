@@ -19,6 +19,8 @@ public struct CatalogList: PagedList {
     public var url: String?
     public var product: ProductID?
     public var currency: Currency?
+    /// From version 23 on.
+    public var interval: Recurrence.Interval?
 
     /// As many as a page can show.
     public static let nameCountMax = 100
@@ -34,12 +36,14 @@ public struct CatalogList: PagedList {
     }
 
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(interval)
         writer.fields(isOfPrices, names, isActive, type)
         writer.fields(isShippable, url, product, currency)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
+        interval = try reader.readBillingPrefix(Recurrence.Interval.self)
         isOfPrices = try reader.field()
         names = try reader.field()
         isActive = try reader.field()

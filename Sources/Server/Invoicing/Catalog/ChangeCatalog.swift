@@ -1,4 +1,5 @@
 import Cluster
+import Gateway
 import Payments
 import Primitives
 
@@ -171,6 +172,12 @@ private struct CatalogDraft {
                 let entry = LookupKeyEntry(stem, for: price, replacing: old)
                 facts.append(.recordChanged(.lookupKey(entry), told: nil))
             }
+        }
+        if price.recurring != nil {
+            context.shard.host.noteInUse(.billing)
+            // Before the new version is stored, so that the event has the earlier one.
+            facts.append(
+                .recordTold(.price(price), price.version == 1 ? .planCreated : .planUpdated))
         }
         return try put(.price(price))
     }
