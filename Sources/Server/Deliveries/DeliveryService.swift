@@ -2,7 +2,7 @@ import Cluster
 public import Environment
 public import Gateway
 public import Payments
-import Primitives
+package import Primitives
 import StateStore
 import Telemetry
 import Vault
@@ -45,6 +45,7 @@ package actor DeliveryService: DeliveryRole {
     private struct Outbox {
         var endpoint: WebhookEndpoint
         var progress: DeliveryProgress
+        var subjects = BillingSubjects()
         var inFlight: Set<UInt64> = []
         var isReading = false
         /// Whether there may be events that the present reading has not seen.
@@ -98,6 +99,29 @@ package actor DeliveryService: DeliveryRole {
 
     package func awaits(_ session: SessionID) -> Bool { !hasBegun || awaited.contains(session) }
 
+    package func owesCreation(of invoice: Invoice, by time: Timestamp) async -> Timestamp? {
+        while !hasBegun, !shard.hasEnded { await loop.sleep(for: .milliseconds(20)) }
+        for id in outboxesByOwner[invoice.owner] ?? [] {
+            guard outboxes[id]?.endpoint.wants(.invoiceCreated) == true else { continue }
+            // A draft that is finalized at once, when a cluster catches up, has only just been told.
+            await read(for: id)
+            while outboxes[id]?.isReading == true { await loop.sleep(for: .milliseconds(1)) }
+            guard let outbox = outboxes[id] else { continue }
+            let progress = outbox.progress
+            if let one = outbox.subjects.creation(of: invoice.id, among: progress.waiting) {
+                return one.begun
+            }
+            // The event may be among those for which the endpoint has no room yet.
+            if !progress.hasRoom,
+                let unread = await shard.replica.event(progress.next, of: invoice.owner),
+                unread.at <= time
+            {
+                return unread.at
+            }
+        }
+        return nil
+    }
+
     /// Resumes the last leader's waits: recent completions without an answer.
     private func resumeWaits(for id: EndpointID) async {
         guard let outbox = outboxes[id] else { return }
@@ -145,11 +169,18 @@ package actor DeliveryService: DeliveryRole {
         var progress = DeliveryProgress(endpoint: endpoint.id, next: end)
         if case .delivery(let stored)? = await shard.replica.fetch(key) { progress = stored }
         if skipsOldEvents, endpoint.version > 1 { progress.skip(to: end) }
+        var subjects = BillingSubjects()
+        for one in progress.waiting where shard.host.clusterVersion.supports(.billing) {
+            guard let event = await shard.replica.event(one.number, of: owner),
+                case .record(let record, _) = event.subject, BillingSubjects.concerns(event.type)
+            else { continue }
+            subjects.note(one.number, event.type, about: record)
+        }
         // It may have been changed or deleted during those reads.
         guard let endpoint = await shard.replica.endpoint(endpoint.id), endpoint.isEnabled,
             outboxes[endpoint.id] == nil, !shard.hasEnded
         else { return }
-        outboxes[endpoint.id] = Outbox(endpoint: endpoint, progress: progress)
+        outboxes[endpoint.id] = Outbox(endpoint: endpoint, progress: progress, subjects: subjects)
         outboxesByOwner[owner, default: []].append(endpoint.id)
         advance(endpoint.id)
     }
@@ -173,13 +204,14 @@ package actor DeliveryService: DeliveryRole {
                         of: MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive))
                 }
                 _ = Task { await follow(endpoint) }
-            case .recordChanged(let record, _?): eventsCommitted(of: record.owner)
+            case .recordChanged(let record, _?), .recordTold(let record, _):
+                eventsCommitted(of: record.owner)
             case .balanceAvailable(let balance): eventsCommitted(of: balance.owner)
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .opaque,
                 .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .split, .removed,
-                .replayed, .recordTold:
+                .replayed:
                 continue
             }
         }
@@ -253,7 +285,8 @@ package actor DeliveryService: DeliveryRole {
         let now = await now(of: id)
         if outboxes[id]?.progress.correctTimes(at: now) == true { noteChange(of: id) }
         guard let outbox = outboxes[id], !shard.hasEnded, !isPaused else { return }
-        let open = outbox.progress.waiting.filter { !outbox.inFlight.contains($0.number) }
+        let open = outbox.subjects.sendable(outbox.progress.waiting)
+            .filter { !outbox.inFlight.contains($0.number) }
         for one in open.filter({ $0.due <= now }) {
             guard outboxes[id]!.inFlight.count < Self.inFlightCountMax else { return }
             outboxes[id]!.inFlight.insert(one.number)
@@ -295,8 +328,15 @@ package actor DeliveryService: DeliveryRole {
                 let number = outboxes[id]!.progress.next
                 guard outboxes[id]!.progress.hasRoom else { break }
                 let isWanted = await isWanted(line, number, by: outbox)
+                var billing: MerchantEvent?
+                if isWanted, BillingSubjects.concerns(line.type) {
+                    billing = await shard.replica.event(line, number, of: outbox.owner)
+                }
                 // The endpoint may have been disabled meanwhile.
                 guard outboxes[id]?.progress.next == number else { break }
+                if case .record(let record, _)? = billing?.subject {
+                    outboxes[id]!.subjects.note(number, line.type, about: record)
+                }
                 outboxes[id]!.progress.take(isWanted: isWanted, at: now)
             }
         }
@@ -358,6 +398,9 @@ package actor DeliveryService: DeliveryRole {
             outboxes[id]!.progress.succeeded(one.number)
         } else {
             outboxes[id]!.progress.failed(one.number, at: now, chance: chance)
+        }
+        if !outboxes[id]!.progress.waiting.contains(where: { $0.number == one.number }) {
+            outboxes[id]!.subjects.drop(one.number)
         }
         noteChange(of: id)
         if outboxes[id]!.progress.isGivenUp(at: now) { await shard.disable(id, of: outbox.owner) }

@@ -1,13 +1,208 @@
+import Billing
+import Cluster
 package import Environment
 package import Gateway
+package import Payments
+import Primitives
+import StateStore
 
-/// Runs a shard's subscriptions and invoices.
-package actor InvoicingService: ShardService {
+/// Runs a shard's subscriptions and invoices: their commands, their timers and test clocks.
+///
+///     the scheduler, or a commit ─▶ a step ─▶ the steps that it has made due ─▶ …
+///
+/// Such a chain keeps its place in the scheduler, which so bounds the attempts in flight.
+package actor InvoicingService: BillingRole {
     package nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         loop.asUnownedSerialExecutor()
     }
+    package nonisolated let participant: any PaymentParticipant = InvoiceParticipant()
     private let shard: ShardGateway
+    let collector: Collector
+    /// The records whose step runs.
+    private var busy: Set<RecordID> = []
+    /// The number of chains of each customer.
+    private var chains: [CustomerID: Int] = [:]
+    private var startedCount = 0
+    /// The invoices that a restore has held back.
+    private var held: Set<InvoiceID> = []
+    private var isOpen = false
+    private var isPaused = false
 
-    package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+    /// Chains that commits have started, and no caller waits for. The scheduler finds the others.
+    private static let startedCountMax = 64
+    /// Overdue steps are counted in one page of due rows.
+    private static let overdueCountMax = 1000
+    /// The time in which 100,000 renewals of one moment are to be done.
+    private static let overdueMilliseconds: Int64 = 600_000
+
+    package init(_ shard: ShardGateway) {
+        (self.shard, loop) = (shard, shard.loop)
+        collector = Collector(shard)
+    }
+
+    package func open() {
+        isOpen = true
+        _ = Task { await countHeld() }
+    }
+
+    package func pause() { isPaused = true }
+    package func resume() { isPaused = false }
+
+    // MARK: Commands
+
+    package func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply? {
+        switch command {
+        case .billing(let command): return await BillingRequest(context).run(command)
+        case .createCustomer(let update, let source):
+            let plain = CreateCustomer(update: update, source: source)
+            return await context.commit(
+                ChangeCustomerBilling(plain: plain, id: nil, update: update.billing))
+        case .updateCustomer(let id, let update):
+            let plain = UpdateCustomer(id: id, update: update)
+            return await context.commit(
+                ChangeCustomerBilling(plain: plain, id: id, update: update.billing))
+        default: return await command.runInCatalog(context)
+        }
+    }
+
+    package func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply {
+        switch await BillingDesk(shard, of: owner).preview(preview) {
+        case .success(let invoice): .object(.invoice(invoice))
+        case .failure(let refusal): .refused(refusal)
+        }
+    }
+
+    package func lanes(ending id: CustomerID, of owner: MerchantMode) async -> [Lane] {
+        guard await hasBilling(id, of: owner) else { return [] }
+        return await BillingDesk(shard, of: owner).lanes(for: .customerDeleted(id))
+    }
+
+    package func facts(ending id: CustomerID, of owner: MerchantMode) async -> [ShardEvent] {
+        let desk = BillingDesk(shard, of: owner, seed: id.encoded)
+        guard await hasBilling(id, of: owner),
+            let decision = try? await desk.decide(.customerDeleted(id))
+        else { return [] }
+        return await desk.facts(of: decision).filter {
+            if case .recordChanged(.customer, _) = $0 { false } else { true }
+        }
+    }
+
+    private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {
+        guard let customer = await shard.replica.customer(id), customer.header.owner == owner,
+            let details = customer.details
+        else { return false }
+        return details.billing != CustomerBilling()
+    }
+
+    // MARK: Timers
+
+    package nonisolated var dueKinds: [RecordKind] { [.subscription, .invoice, .testClock] }
+
+    package func perform(due id: RecordID) async {
+        guard id.kind == .testClock else { return await runChain(from: id) }
+        guard busy.insert(id).inserted else { return }
+        defer { busy.remove(id) }
+        await ClockRunner(shard: shard, id: TestClockID(stem: id.stem)) { id, time in
+            await self.step(id, until: time)
+        }.run()
+    }
+
+    package nonisolated func committed(_ events: [ShardEvent]) {
+        for case .recordChanged(let record, _) in events {
+            switch record {
+            case .subscription, .invoice, .testClock: onLoop { $0.follow(record) }
+            default: continue
+            }
+        }
+    }
+
+    /// Starts work that is due at once, ahead of the scheduler's next pass.
+    private func follow(_ record: MerchantRecord) {
+        if case .invoice(let invoice) = record {
+            if invoice.collection == .held {
+                held.insert(invoice.id)
+            } else {
+                held.remove(invoice.id)
+            }
+            // An advancing clock may have waited for this answer.
+            if let clock = invoice.testClock, !invoice.awaitsAnswer {
+                start(RecordID(.testClock, clock.stem))
+            }
+        }
+        guard let id = record.id, let due = record.header.due, !busy.contains(id),
+            due <= shard.clock.now(isLive: record.isLive)
+        else { return }
+        guard let customer = record.billedCustomer else { return start(id) }
+        // The customer's own chain has made this commit, and goes on with it.
+        guard chains[customer] == nil, startedCount < Self.startedCountMax else { return }
+        startedCount += 1
+        _ = Task {
+            if await mayWork() { await perform(due: id) }
+            startedCount -= 1
+        }
+    }
+
+    /// Starts the steps of a record for which a caller waits. Loop only.
+    nonisolated func start(_ id: RecordID) {
+        onLoop { service in
+            _ = Task { if await service.mayWork() { await service.perform(due: id) } }
+        }
+    }
+
+    /// The scheduler's own conditions.
+    private func mayWork() async -> Bool {
+        guard isOpen, await shard.untilArchiveIsRead() else { return false }
+        return shard.host.clusterTime.isKnown
+    }
+
+    private func runChain(from first: RecordID) async {
+        guard let customer = await shard.replica.record(first)?.billedCustomer else { return }
+        chains[customer, default: 0] += 1
+        defer { chains[customer] = chains[customer].flatMap { $0 > 1 ? $0 - 1 : nil } }
+        var (rest, count) = ([first], 0)
+        while !rest.isEmpty, !shard.hasEnded {
+            let id = rest.removeFirst()
+            guard !busy.contains(id), case .done(let next) = await step(id) else { continue }
+            rest += next.filter { !rest.contains($0) }
+            count += 1
+            // Catching up on further periods leaves callers the same room as the scheduler does.
+            if count > 3 { await shard.yieldToCallers() }
+        }
+    }
+
+    /// One step at a time for each record, so that an attempt is never directed twice.
+    private func step(_ id: RecordID, until time: Timestamp? = nil) async -> BillingTimer.Step {
+        while busy.contains(id) || isPaused, !shard.hasEnded {
+            await loop.sleep(for: .milliseconds(10))
+        }
+        guard !shard.hasEnded else { return .none }
+        busy.insert(id)
+        defer { busy.remove(id) }
+        return await BillingTimer(shard: shard, collector: collector).step(id, until: time)
+    }
+
+    // MARK: The backlog
+
+    private func countHeld() async {
+        var last: String?
+        repeat {
+            let page = await shard.replica.openPage(AggregateKind(.invoice), after: last)
+            for case .record(.invoice(let found)) in page.aggregates {
+                // It may have been paid since the page was read.
+                let newest: Invoice? = await shard.replica.stored(found.id.stem)
+                if newest?.collection == .held { held.insert(found.id) }
+            }
+            last = page.next
+        } while last != nil && !shard.hasEnded
+    }
+
+    package func addBacklog(to backlog: inout GatewayBacklog) async {
+        backlog.heldInvoiceCount += held.count
+        guard isOpen, shard.host.clusterVersion.supports(.billing) else { return }
+        let end = shard.clock.nextStamp().advanced(byMilliseconds: -Self.overdueMilliseconds)
+        backlog.overdueBillingCount += await shard.replica.liveDueKinds(
+            through: end, limit: Self.overdueCountMax
+        ).count { $0 == .subscription || $0 == .invoice }
+    }
 }

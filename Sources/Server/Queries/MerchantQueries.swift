@@ -50,6 +50,7 @@ extension Replica where Machine == GatewayMachine {
         case .money(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .checkout(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .catalog(let page): return await answer(page, of: MerchantMode(asker), scan)
+        case .billing(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .lists(let page):
             return await scan.gateway?.lists.answer(page, of: MerchantMode(asker))
                 ?? .failure(.unavailable)

@@ -54,6 +54,9 @@ extension MerchantRequest {
             if case .object(.checkout(.pay(let form, _))) = command {
                 return owner.has(payment) && payment.terms.details.session == form.session
             }
+            if case .declined = outcome, case .object = command {
+                return owner.has(payment) && payment.terms.details.invoice != nil
+            }
             return command.concernsPayments && isAbout(payment, owner)
         case .paymentMethod(let method):
             return !command.concernsPayments && owner.has(method)

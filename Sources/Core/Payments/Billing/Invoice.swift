@@ -245,7 +245,7 @@ extension Invoice: StoredRecord {
     public var header: RecordHeader {
         RecordHeader(
             stem: id.stem, owner: owner, created: created, version: version, metadata: metadata,
-            isDeleted: status == .deleted,
+            isDeleted: status == .deleted, isOpen: collection == .held,
             person: DataSubject(customer: customer, objects: [id.stem]), due: due)
     }
 

@@ -1,15 +1,19 @@
 package import Payments
 import Primitives
 
-struct CreateCustomer: RecordCommand {
+package struct CreateCustomer: RecordCommand {
     let update: CustomerUpdate
     let source: MethodSource?
 
-    func lanes(in context: CommandContext) async -> [Lane] {
+    package init(update: CustomerUpdate, source: MethodSource?) {
+        (self.update, self.source) = (update, source)
+    }
+
+    package func lanes(in context: CommandContext) async -> [Lane] {
         await context.replica.lanes(ofMethod: source?.storedID)
     }
 
-    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+    package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let id = CustomerID(stem: context.newStem())
         var details = update.applied(to: Customer.Details())
         var method: PaymentMethod?
@@ -31,13 +35,15 @@ struct CreateCustomer: RecordCommand {
     }
 }
 
-struct UpdateCustomer: RecordCommand {
+package struct UpdateCustomer: RecordCommand {
     let id: CustomerID
     let update: CustomerUpdate
 
-    func lanes(in context: CommandContext) -> [Lane] { [.customer(id)] }
+    package init(id: CustomerID, update: CustomerUpdate) { (self.id, self.update) = (id, update) }
 
-    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+    package func lanes(in context: CommandContext) -> [Lane] { [.customer(id)] }
+
+    package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         guard let customer = await context.customer(id), let details = customer.details else {
             throw .noSuch(.customer, id.stem)
         }
@@ -53,20 +59,24 @@ struct UpdateCustomer: RecordCommand {
 }
 
 /// A deletion drops the customer's details, which a legal hold preserves.
-struct DeleteCustomer: RecordCommand {
+package struct DeleteCustomer: RecordCommand {
     let id: CustomerID
 
-    func lanes(in context: CommandContext) -> [Lane] {
+    package init(id: CustomerID) { self.id = id }
+
+    package func lanes(in context: CommandContext) async -> [Lane] {
         [.customer(id), .settings(context.merchant)]
+            + (await context.shard.billing?.lanes(ending: id, of: context.owner) ?? [])
     }
 
-    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+    package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let deleted = try await EditRecord(edit: .deleteCustomer(id)).next(in: context).record
         if await context.replica.isHeld([id.stem], of: context.merchant) {
             throw .object(.privacy(.legalHold))
         }
         let facts = await context.shard.storedCards?.releasingCards(of: context.owner, id)
-        return try .storing(deleted, after: facts ?? [])
+        let ended = await context.shard.billing?.facts(ending: id, of: context.owner)
+        return try .storing(deleted, after: (ended ?? []) + (facts ?? []))
     }
 }
 

@@ -148,7 +148,7 @@ extension GatewayMachine {
         let group = context.group
         let key = AggregateKey.record(record, in: group)
         let before = record.version == 1 ? nil : table[key]?.record
-        var record = record
+        var record = number(record, after: before, group, &table)
         // The session may have been erased since the decision.
         if case .checkout(.session(let old))? = before, old.isErased { record = record.erased }
         if case .method(var method) = record {

@@ -59,7 +59,7 @@ package actor LaneTable: LoopActor {
         }
     }
 
-    nonisolated func enterIfFree(_ lane: Lane) -> Bool {
+    package nonisolated func enterIfFree(_ lane: Lane) -> Bool {
         onLoop { $0.queues[lane, default: Mailbox()].tryEnter() == .entered }
     }
 

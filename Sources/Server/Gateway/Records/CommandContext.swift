@@ -8,12 +8,13 @@ package struct CommandContext: Sendable {
     package let shard: ShardGateway
     package let owner: MerchantMode
     /// Nil for the shard's own work.
-    private(set) var key: KeyFacts?
+    package private(set) var key: KeyFacts?
     /// Nil for work that must not be lost: it waits for lanes and for the log without a bound.
-    private var deadline: MonotonicInstant?
+    package private(set) var deadline: MonotonicInstant?
     private var keyDigest: [UInt8]?
     /// The caller as the asking node has named it.
     private(set) var namedMaker: Maker?
+    private var heldLanes: [Lane] = []
 
     /// For the shard's own work.
     package init(_ shard: ShardGateway, of owner: MerchantMode) {
@@ -36,6 +37,9 @@ package struct CommandContext: Sendable {
     }
 
     package func newStem() -> IdentifierStem { shard.newStem(in: merchant.stem.slot) }
+
+    /// Whether a command that is being decided has these lanes.
+    package func holds(_ lanes: [Lane]) -> Bool { lanes.allSatisfy(heldLanes.contains) }
 
     // MARK: Committing
 
@@ -70,7 +74,9 @@ package struct CommandContext: Sendable {
             }
         }
         var (facts, shown): ([ShardEvent], MerchantRecord)
-        switch try await command.decide(in: self) {
+        var holder = self
+        holder.heldLanes = lanes
+        switch try await command.decide(in: holder) {
         case .reply(let reply): return reply
         case .begin(let decided, let record): (facts, shown) = (decided, record.withoutSecrets)
         case .commit(let decided, let record):

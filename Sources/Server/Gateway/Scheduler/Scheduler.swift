@@ -1,7 +1,7 @@
 import Clearing
-import Cluster
+package import Cluster
 package import Environment
-import Payments
+package import Payments
 package import Primitives
 import StateStore
 
@@ -212,7 +212,19 @@ package actor Scheduler: ShardService {
     }
 }
 
+extension ShardGateway {
+    /// Pauses a service's own timed work as long as the scheduler does after one item.
+    package func yieldToCallers() async { await admission.yieldToCallers(after: 1) }
+}
+
 extension Replica where Machine == GatewayMachine {
+    /// The kinds of the oldest records of live mode that were due by that time, except setups and
+    /// files.
+    package func liveDueKinds(through time: Timestamp, limit: Int) async -> [RecordKind] {
+        let list = DueQueue.List(kind: .sessionDue, hasTestClock: false)
+        return await dueItems(of: list, through: time, limit: limit).compactMap(\.object.kind)
+    }
+
     /// A page of a list of due rows, oldest first.
     func dueItems(
         of list: DueQueue.List, after position: ListPosition = DueQueue.List.start,

@@ -1,6 +1,7 @@
 package import Clearing
 package import Connectors
 package import Payments
+package import Primitives
 
 // The services that commands and payments call directly. The gateway knows only these roles.
 
@@ -46,6 +47,10 @@ package protocol BillingRole: ShardService {
     /// Runs a command that the gateway leaves to it; nil for any other.
     func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply?
     func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply
+    /// The facts that end a customer's billing, for the entry that deletes or erases it.
+    func facts(ending customer: CustomerID, of owner: MerchantMode) async -> [ShardEvent]
+    /// The lanes of those facts.
+    func lanes(ending customer: CustomerID, of owner: MerchantMode) async -> [Lane]
 }
 
 extension ShardGateway {
@@ -66,6 +71,10 @@ package protocol DeliveryRole: ShardService {
     func resend(_ number: UInt64, to id: EndpointID) async -> Bool
     /// Whether a completed session's page has to wait for the shop, or may have to.
     func awaits(_ session: SessionID) async -> Bool
+    /// The time since which an endpoint has not taken a draft's `invoice.created`; nil if all have.
+    ///
+    /// - Parameter time: of its planned finalization.
+    func owesCreation(of invoice: Invoice, by time: Timestamp) async -> Timestamp?
 }
 
 /// The service that lets messages wait for the archive.

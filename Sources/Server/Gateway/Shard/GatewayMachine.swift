@@ -56,11 +56,14 @@ public enum GatewayMachine: ShardMachine {
                 if let payment { keys.known.append(.payment(payment, in: group)) }
                 if case .paymentMethod(let id) = reference {
                     keys.known.append(.method(id, in: group))
+                } else if case .record(let record) = reference, record.lacksNumber {
+                    keys.known.append(.record(record, in: group))
                 }
             case .recordChanged(let record, let type):
                 let key = AggregateKey.record(record, in: group)
                 if record.version == 1 { keys.created.append(key) } else { keys.known.append(key) }
                 if type != nil { keys.known.append(.feed(record.owner, in: group)) }
+                if record.lacksNumber { keys.known.append(counterKey(of: record.owner, group)) }
                 if case .money(.payout(let payout)) = record {
                     keys.known += Self.keys(of: payout.terms, group)
                 }
@@ -78,6 +81,7 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += balance.funds.map { .purse(balance.owner, $0.currency, in: group) }
             case .recordCarried(let record):
                 keys.known.append(.record(record, in: group))
+                if record.lacksNumber { keys.known.append(counterKey(of: record.owner, group)) }
             case .split(let event):
                 keys.known += SplitRules.keys(of: event, in: group)
             case .removed(let rows):
@@ -237,7 +241,8 @@ public enum GatewayMachine: ShardMachine {
             case .methodCreated(let method) where table[.method(method.id, in: group)] != nil: break
             case .recordChanged(let record, let type)
             where record.version < version(of: table[.record(record, in: group)]):
-                if let type { tell(type, of: record, nil, context, &table) }
+                let shown = record.numbered(as: table[.record(record, in: group)]?.record)
+                if let type { tell(type, of: shown, nil, context, &table) }
             default: evolve(event, context, &table, &facts)
             }
         }
@@ -318,7 +323,8 @@ public enum GatewayMachine: ShardMachine {
                 replay(entry, in: group, &table, &facts)
             }
         case .recordTold(let record, let type):
-            tell(type, of: record, table[.record(record, in: group)]?.record, context, &table)
+            let row = table[.record(record, in: group)]?.record
+            tell(type, of: record.numbered(as: row), row, context, &table)
         case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold, .dueOwnersNamed,
             .answersByVersion,
             .changesKept:
@@ -407,7 +413,9 @@ public enum GatewayMachine: ShardMachine {
                 preconditionFailure("\(id) is an outcome and does not exist")
             }
             return .paymentMethod(method)
-        case (.record(let record), _): return .record(record)
+        case (.record(let record), _):
+            guard record.lacksNumber else { return .record(record) }
+            return .record(record.numbered(as: table[.record(record, in: group)]?.record))
         case (.payment, nil), (.declined, nil), (.incrementDeclined, nil), (.refund, nil):
             preconditionFailure("an outcome \(reference) without its payment")
         }

@@ -175,6 +175,9 @@ package actor MerchantActor: LoopActor {
         case .team(let command): change = ChangeTeam(command: command)
         case .rules(let rules): change = ChangeRules(change: rules)
         case .lists(let lists): change = ChangeValueLists(change: lists)
+        case .createCustomer(let update, _) where update.billing != CustomerBillingUpdate(),
+            .updateCustomer(_, let update) where update.billing != CustomerBillingUpdate():
+            return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
         case .createCustomer(let update, let source):
             change = CreateCustomer(update: update, source: source)
         case .updateCustomer(let id, let update): change = UpdateCustomer(id: id, update: update)

@@ -125,7 +125,7 @@ extension AggregateKey {
     }
 
     /// For a kind of which each owner has one.
-    static func record(
+    package static func record(
         _ kind: RecordKind, of owner: MerchantMode, in group: GroupID
     ) -> AggregateKey {
         precondition(kind != .balance, "a balance has no row")

@@ -95,7 +95,8 @@ public enum ShardEvent: Hashable, Sendable {
     /// Entries of the original's later log with their own stamps, which are applied up to the first
     /// that does not fit. This and the next case need version 21.
     case replayed([ShardEntry])
-    /// The event about a change that a restore undoes: later events keep their ids.
+    /// An event whose copy is not stored as a version: a further one about a change, or one about
+    /// a change that a restore undoes, so that later events keep their ids.
     case recordTold(MerchantRecord, EventType)
 }
 

@@ -56,7 +56,7 @@ package actor ShardGateway: LoopActor {
     package private(set) var treasury: (any TreasuryRole)?
     private(set) var setups: (any SetupRole)?
     /// Nil outside the term, and on a node that sends no webhooks.
-    private(set) var deliveries: (any DeliveryRole)?
+    package private(set) var deliveries: (any DeliveryRole)?
     /// Nil outside the term, and on a node without an archive.
     private var archive: (any ArchiveRole)?
     /// The first trace number of this term.

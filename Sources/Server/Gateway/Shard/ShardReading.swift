@@ -20,7 +20,7 @@ extension Replica where Machine == GatewayMachine {
         return method
     }
 
-    func record(_ claim: IdempotencyClaim) async -> IdempotencyRecord? {
+    package func record(_ claim: IdempotencyClaim) async -> IdempotencyRecord? {
         let key = AggregateKey.idempotency(claim, in: group)
         guard case .idempotency(let record, _)? = await fetch(key) else { return nil }
         return record

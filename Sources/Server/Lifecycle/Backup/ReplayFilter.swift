@@ -49,6 +49,7 @@ package struct ReplayFilter: Sendable {
             return holds(record.merchant.stem) ? [.recordTold(record, type)] : []
         case .recordChanged(let record, _), .recordCarried(let record):
             return keep(if: holds(record.merchant.stem) && record.isReplayed)
+        case .recordTold(let record, _): return keep(if: holds(record.merchant.stem))
         case .balanceAvailable(let balance): return keep(if: holds(balance.owner.merchant.stem))
         case .delivered(let progress):
             return [.delivered(progress.filter { holds($0.endpoint.stem) })]
@@ -71,7 +72,7 @@ package struct ReplayFilter: Sendable {
             .dueOwnersNamed, .idRangesSkipped:
             return [event]
         // An earlier copy's replay is read from the log that it came from.
-        case .replayed, .recordTold, .split, .clockCorrected, .auditPlaced, .changesKept: return []
+        case .replayed, .split, .clockCorrected, .auditPlaced, .changesKept: return []
         }
     }
 

@@ -35,6 +35,8 @@ package enum ListedObject: Sendable {
     case transaction(BalanceTransaction)
     /// A product or a price.
     case catalog(MerchantRecord)
+    /// A subscription, an invoice, an invoice item or a customer's balance transaction.
+    case billing(MerchantRecord)
 
     package init?(_ aggregate: GatewayAggregate) {
         switch aggregate {
@@ -43,6 +45,8 @@ package enum ListedObject: Sendable {
         case .record(.checkout(let record)): self = .checkout(record)
         case .record(let record) where record.kind == .product || record.kind == .price:
             self = .catalog(record)
+        case .record(let record) where SearchList.billingKinds.contains(record.kind):
+            self = .billing(record)
         default: return nil
         }
     }
@@ -72,6 +76,9 @@ struct SearchPlace {
         case .record(.price(let price)):
             let list = SearchList(AggregateKind(Price.kind), of: price.owner)
             self.init(list, price.created, price.id.stem.text)
+        case .record(let record) where SearchList.billingKinds.contains(record.kind):
+            let list = SearchList(AggregateKind(record.kind), of: record.owner)
+            self.init(list, record.created, record.stem?.text ?? "")
         case .money(.transaction(let line)):
             self.init(SearchList(.transaction, owner: line.list), line.created, "\(line.id)")
         case .money(.share(let line)):

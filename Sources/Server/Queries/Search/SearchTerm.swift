@@ -72,6 +72,7 @@ package struct SearchTerm: Hashable, Sendable {
             case .catalog(let record):
                 record.catalogFilters.map { SearchTerm($0) }
                     + all(record.metadata) { record.searchValue($0) }
+            case .billing(let record): record.billingFilters.map { SearchTerm($0) }
             case .transaction(let transaction): transaction.filters.map { SearchTerm($0) }
             }
         let texts = object.searchTexts + object.searchReferences
@@ -136,6 +137,12 @@ package struct SearchFilter: Hashable, Sendable {
     package init?(_ filters: [ListFilter]) {
         guard !filters.isEmpty else { return nil }
         (terms, needsAll) = (filters.map { SearchTerm($0) }, true)
+    }
+
+    /// For objects with at least one of the filters; nil without any.
+    init?(anyOf filters: [ListFilter]) {
+        guard !filters.isEmpty else { return nil }
+        (terms, needsAll) = (filters.map { SearchTerm($0) }, false)
     }
 
     private static let isRefunded = SearchQuery.Condition(.refunded, .equal, nil, isNegated: true)

@@ -37,7 +37,7 @@ extension ListedObject {
         case .checkout(.session(let session)) where session.payment != nil:
             let own: [String?] = [session.terms.email, session.terms.reference]
             texts = own + session.terms.metadata.map { $0.value }
-        case .checkout, .catalog, .transaction: texts = []
+        case .checkout, .catalog, .billing, .transaction: texts = []
         }
         return texts.compactMap { $0 }
     }
@@ -62,7 +62,7 @@ extension ListedObject {
         switch self {
         case .customer(let customer): SearchTerm(.customer, customer.id.description)
         case .checkout(.session(let session)): SearchTerm(session.id)
-        case .payment, .checkout, .catalog, .transaction: nil
+        case .payment, .checkout, .catalog, .billing, .transaction: nil
         }
     }
 

@@ -1,0 +1,187 @@
+import Billing
+import Cluster
+import Environment
+import Gateway
+import Payments
+import Primitives
+import StateStore
+import Vault
+
+/// Gives the billing engine the rows that it asks for, and turns its decisions into facts. Loop
+/// only.
+///
+///     input ─▶ engine ⇄ rows ─▶ decision ─▶ its lanes ─▶ engine again ─▶ one entry
+struct BillingDesk: Sendable {
+    let shard: ShardGateway
+    let owner: MerchantMode
+    private let seed: [UInt8]
+    /// Records that stand in for the stored ones, as the same entry stores them.
+    var given: [MerchantRecord] = []
+
+    private struct Reading {
+        let result: Result<BillingDecision, BillingRefusal>
+        /// Those in which the result holds, and can be committed.
+        let lanes: [Lane]
+    }
+
+    /// - Parameter seed: the source of a command's new ids.
+    init(_ shard: ShardGateway, of owner: MerchantMode, seed: [UInt8] = []) {
+        (self.shard, self.owner, self.seed) = (shard, owner, seed)
+    }
+
+    /// For a request, whose key gives the same ids to its retry in a restored cluster.
+    init(_ context: CommandContext) {
+        self.init(context.shard, of: context.owner, seed: context.key?.claim.keyDigest ?? [])
+    }
+
+    // MARK: Deciding
+
+    /// The decision may be committed only by a holder of its lanes.
+    func decide(_ input: BillingInput) async throws(BillingRefusal) -> BillingDecision {
+        try await run { (context) throws(BillingStop) in
+            try BillingEngine.decide(input, in: context)
+        }.result.get()
+    }
+
+    /// The lanes of the rows that the input's decision would read or change now.
+    func lanes(for input: BillingInput) async -> [Lane] { await read(input).lanes }
+
+    /// Holds the customer's lane, so that the invoice follows from one state.
+    func preview(_ preview: InvoicePreview) async -> Result<Invoice, BillingRefusal> {
+        var customer = preview.customer
+        if let id = preview.subscription {
+            let subscription: Subscription? = await shard.replica.stored(id.stem)
+            if subscription?.owner == owner { customer = subscription?.customer }
+        }
+        return await shard.lanes.holding {
+            customer.lanes
+        } _: {
+            await run { (context) throws(BillingStop) in
+                try BillingEngine.preview(preview, in: context)
+            }.result
+        }
+    }
+
+    private func read(_ input: BillingInput) async -> Reading {
+        let (result, rows) = await run { (context) throws(BillingStop) in
+            try BillingEngine.decide(input, in: context)
+        }
+        let guarded = rows.filter { Self.guardedKinds.contains($0.kind) }.map { Lane(of: $0) }
+        return Reading(result: result, lanes: guarded + ((try? result.get())?.lanes ?? []))
+    }
+
+    /// The rows that must not change between a decision and its commit. The others are copied.
+    private static let guardedKinds: Set<RecordKind> = [
+        .customer, .subscription, .invoice, .invoiceItem, .coupon, .promotionCode,
+    ]
+
+    /// Calls the engine until it has all its rows. Each round loads a new one, so this ends.
+    func run<Value>(
+        _ engine: (BillingContext) throws(BillingStop) -> Value
+    ) async -> (result: Result<Value, BillingRefusal>, rows: [MerchantRecord]) {
+        var context = BillingContext(
+            owner: owner, now: shard.clock.now(isLive: owner.isLive), seed: seed,
+            entropy: shard.random.bytes(32), digest: { sha256Digest(of: $0) })
+        var rows: [MerchantRecord] = []
+        while true {
+            let needs: [BillingNeed]
+            do { return (.success(try engine(context)), rows) } catch {
+                switch error {
+                case .refused(let refusal): return (.failure(refusal), rows)
+                case .needs(let named): needs = named.filter { context.rows[$0] == nil }
+                }
+            }
+            precondition(!needs.isEmpty, "the billing engine asks for rows that it has")
+            let keys = needs.map(key)
+            await shard.replica.prefetch(keys)
+            for (need, key) in zip(needs, keys) {
+                var row = given.first { AggregateKey.record($0, in: shard.group) == key }
+                if row == nil { row = await shard.replica.fetch(key)?.record }
+                if row?.owner != owner { row = nil }
+                context.rows.updateValue(row, forKey: need)
+                if let row { rows.append(row) }
+            }
+        }
+    }
+
+    private func key(of need: BillingNeed) -> AggregateKey {
+        switch need {
+        case .record(let id): .record(id, in: shard.group)
+        case .product(let id):
+            .record(RecordID(.product, owner.stem(of: id.description)), in: shard.group)
+        case .coupon(let id): .record(RecordID(.coupon, owner.stem(ofCoupon: id)), in: shard.group)
+        case .settings: .record(.billingSettings, of: owner, in: shard.group)
+        }
+    }
+
+    // MARK: Committing
+
+    /// The facts of a decision, for a holder of its lanes.
+    func facts(of decision: BillingDecision) async -> [ShardEvent] {
+        var facts: [ShardEvent] = []
+        if let (id, terms) = decision.payment {
+            let stored = decision.stored
+            guard
+                let invoice = stored.compactMap(Invoice.init(record:)).first(where: {
+                    $0.payment == id
+                })
+            else { preconditionFailure("\(id) is the payment of no invoice") }
+            var subscription = stored.compactMap(Subscription.init(record:))
+                .first { $0.id == invoice.subscription }
+            if subscription == nil, let stem = invoice.subscription?.stem {
+                subscription = await shard.replica.stored(stem)
+            }
+            facts = await InvoicePayment(shard).creation(id, terms, for: invoice, subscription)
+        }
+        for fact in decision.facts {
+            switch fact {
+            case .store(let record, let type): facts.append(.recordChanged(record, told: type))
+            case .tell(let record, let type): facts.append(.recordTold(record, type))
+            }
+        }
+        if !facts.isEmpty { shard.host.noteInUse(.billing) }
+        return facts
+    }
+
+    /// Decides in the customer's lane, and commits. The caller holds no lane.
+    ///
+    /// - Returns: nil when the engine refuses, or the term ends before the commit.
+    func commit(_ input: BillingInput, of customer: CustomerID) async -> BillingDecision? {
+        var held = [Lane.customer(customer)]
+        while true {
+            for lane in held { await shard.lanes.enter(lane) }
+            let reading = await read(input)
+            var missing = Set(reading.lanes).subtracting(held)
+            let decision = try? reading.result.get()
+            // The decision has not read its new payment, and a free lane is taken without a wait.
+            if let lane = decision?.payment.map({ Lane.payment($0.id) }), missing == [lane],
+                shard.lanes.enterIfFree(lane)
+            {
+                (held, missing) = (held + [lane], [])
+            }
+            guard let decision, missing.isEmpty else {
+                for lane in held { shard.lanes.leave(lane) }
+                if decision == nil { return nil }
+                held = Set(reading.lanes + [.customer(customer)]).sorted()
+                continue
+            }
+            defer { for lane in held { shard.lanes.leave(lane) } }
+            let facts = await facts(of: decision)
+            if facts.isEmpty { return shard.hasEnded ? nil : decision }
+            return await shard.proposeCertainly(facts) ? decision : nil
+        }
+    }
+}
+
+extension BillingDecision {
+    var stored: [MerchantRecord] {
+        facts.compactMap { if case .store(let record, _) = $0 { record } else { nil } }
+    }
+
+    /// The lanes of the rows that it changes.
+    var lanes: [Lane] { stored.map { Lane(of: $0) } + (payment.map { [.payment($0.id)] } ?? []) }
+}
+
+extension Refusal {
+    init(_ refusal: BillingRefusal) { self = .object(.billing(refusal)) }
+}

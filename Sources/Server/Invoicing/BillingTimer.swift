@@ -1,0 +1,108 @@
+import Billing
+import Cluster
+import Environment
+import Gateway
+import Payments
+import Primitives
+
+/// Does one step that a subscription or an invoice takes by itself. The caller holds no lane. Loop
+/// only.
+struct BillingTimer {
+    let shard: ShardGateway
+    let collector: Collector
+
+    enum Step {
+        /// Nothing was due, or the step waits for another record.
+        case none
+        /// An attempt could not begin, as without a link.
+        case blocked
+        /// These records may be due now.
+        case done(next: [RecordID])
+    }
+
+    /// As long as a caller waits for a payment.
+    private static let attemptPatience = Duration.seconds(25)
+    private static let minute: Int64 = 60_000
+    private static let hour = 60 * minute
+    /// As long as an event is retried.
+    private static let webhookPatience = DeliveryProgress.patience
+
+    /// - Parameter until: the time of its test clock; nil for a step by the record's timer.
+    func step(_ id: RecordID, until: Timestamp? = nil) async -> Step {
+        guard let record = await shard.replica.record(id), let customer = record.billedCustomer
+        else { return .none }
+        let now = shard.clock.now(isLive: record.isLive)
+        guard until != nil || record.header.due.map({ $0 <= now }) == true else { return .none }
+        if let pause = await pause(before: record, at: now) {
+            if until == nil { await postpone(record, to: now.advanced(byMilliseconds: pause)) }
+            return .none
+        }
+        let desk = BillingDesk(shard, of: record.owner)
+        let input = BillingInput.due(id, until: until)
+        guard let decision = await desk.commit(input, of: customer) else { return .none }
+        guard let directive = decision.directive else {
+            let next = decision.stored.filter { $0.billedCustomer != nil }.compactMap(\.id)
+            return next.isEmpty ? .none : .done(next: next)
+        }
+        let deadline = shard.loop.now + Self.attemptPatience
+        guard await collector.perform(directive, from: input, of: record.owner, deadline: deadline),
+            case .invoice(let invoice) = record
+        else { return if case .attempt = directive { .blocked } else { .none } }
+        let subscription = invoice.subscription.map { RecordID(.subscription, $0.stem) }
+        return .done(next: [id] + (subscription.map { [$0] } ?? []))
+    }
+
+    /// The milliseconds for which the record's step has to wait; nil if it may be done now.
+    private func pause(before record: MerchantRecord, at now: Timestamp) async -> Int64? {
+        var finalizes: Timestamp?
+        if case .invoice(let invoice) = record {
+            switch invoice.collection {
+            case .finalizes(let time): finalizes = time
+            case .requested, .scheduled: break
+            // The money of a closed merchant goes on.
+            case .none, .running, .closing, .held: return nil
+            }
+        }
+        // A merchant may be reopened, and is then billed for again.
+        if let closed = await shard.replica.account(record.merchant)?.closed {
+            return min(max(now.milliseconds - closed.milliseconds, Self.hour), 24 * Self.hour)
+        }
+        // The merchant may want to add items to a renewal's draft.
+        guard case .invoice(let invoice) = record, record.isLive, let finalizes,
+            case let left = finalizes.milliseconds + Self.webhookPatience - now.milliseconds,
+            left > 0, let since = await shard.deliveries?.owesCreation(of: invoice, by: finalizes)
+        else { return nil }
+        return min(max((now.milliseconds - since.milliseconds) / 2, Self.minute), Self.hour, left)
+    }
+
+    /// Moves the timer, so that the scheduler does not read the record with every pass.
+    private func postpone(_ record: MerchantRecord, to time: Timestamp) async {
+        let next: MerchantRecord
+        switch record {
+        case .subscription(var subscription):
+            (subscription.due, subscription.version) = (time, record.version + 1)
+            next = .subscription(subscription)
+        case .invoice(var invoice):
+            (invoice.due, invoice.version) = (time, record.version + 1)
+            next = .invoice(invoice)
+        default: return
+        }
+        await shard.lanes.holding {
+            [Lane(of: record)]
+        } _: {
+            guard let id = record.id, await shard.replica.record(id) == record else { return }
+            _ = await shard.proposeCertainly([.recordChanged(next, told: nil)])
+        }
+    }
+}
+
+extension MerchantRecord {
+    /// The customer of a subscription or an invoice.
+    var billedCustomer: CustomerID? {
+        switch self {
+        case .subscription(let subscription): subscription.customer
+        case .invoice(let invoice): invoice.customer
+        default: nil
+        }
+    }
+}

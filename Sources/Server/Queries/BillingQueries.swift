@@ -1,0 +1,150 @@
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import StateStore
+
+extension Replica where Machine == GatewayMachine {
+    func answer(_ query: BillingQuery, of owner: MerchantMode, _ scan: ListScan) async -> QueryReply
+    {
+        switch query {
+        case .list(let page) where SearchList.billingKinds.contains(page.kind.kind):
+            await answer(billed: page, of: owner, scan)
+        case .preview(let preview):
+            await scan.gateway?.billing?.answer(preview, of: owner) ?? .failure(.unavailable)
+        case .settings: .object(.billingSettings(await billingSettings(of: owner)))
+        // `TermsQueries` has answered those about its kinds.
+        case .list, .coupon: .noSuchObject
+        }
+    }
+
+    private func answer(billed page: BillingPage, of owner: MerchantMode, _ scan: ListScan) async
+        -> QueryReply
+    {
+        let list = page.kind
+        var cursor: ListPosition?
+        if let id = page.cursor?.position {
+            // A deleted one keeps its place: scripts delete while they page.
+            guard let text = id.split(separator: "_", maxSplits: 1).dropFirst().first,
+                let stem = IdentifierStem(String(text)),
+                let last = await record(RecordID(list.kind, stem)), last.owner == owner
+            else { return .noSuchObject }
+            cursor = last.listPosition
+        }
+        if let ids = await candidates(for: list) {
+            await prefetch(ids.map { .record($0, in: group) })
+            var found: [MerchantRecord] = []
+            for id in ids {
+                guard let one = await record(id), one.owner == owner, page.includes(one) else {
+                    continue
+                }
+                let position = one.listPosition
+                if let cursor, page.isBefore ? position <= cursor : position >= cursor { continue }
+                found.append(one)
+            }
+            let (records, hasMore) = page.trim(found.sorted { $0.listPosition > $1.listPosition })
+            return .objects(records, hasMore: hasMore)
+        }
+        let walk = ListWalk(
+            from: page.createdFrom, through: page.createdThrough, cursor: cursor,
+            isUpwards: page.isBefore)
+        let found = await scan.page(
+            of: SearchList(AggregateKind(list.kind), of: owner), walk, limit: page.limit,
+            filter: list.searchFilter
+        ) { object -> [MerchantRecord] in
+            guard case .billing(let record) = object, page.includes(record) else { return [] }
+            return [record]
+        }
+        return found.map { .objects($0.matches, hasMore: $0.hasMore) } ?? .failure(.unavailable)
+    }
+
+    /// All records that may match, where another row names them; nil where a scan is needed.
+    private func candidates(for list: BillingList) async -> [RecordID]? {
+        if list.kind == .invoice, let text = list.only(.payment), text != "any" {
+            guard let id = PaymentID(text) else { return [] }
+            // A restore may have given an invoice a payment that does not name it.
+            return await payment(id)?.terms.details.invoice.map { [RecordID(.invoice, $0.stem)] }
+        }
+        guard let text = list.only(.customer) else { return nil }
+        guard let id = CustomerID(text), let customer = await customer(id) else { return [] }
+        guard let billing = customer.details?.billing else { return nil }
+        if list.kind == .invoiceItem, list.only(.pending) == "true" {
+            return billing.pendingItems.map { RecordID(.invoiceItem, $0.stem) }
+        }
+        guard list.kind == .subscription,
+            let statuses = list.filters.first(where: { $0.field == .status })?.values,
+            !statuses.contains("canceled"), !statuses.contains("incomplete_expired")
+        else { return nil }
+        return billing.subscriptions.map { RecordID(.subscription, $0.stem) }
+    }
+}
+
+extension SearchList {
+    /// The kinds of `ListedObject.billing`, of which a merchant may have millions.
+    static let billingKinds: Set<RecordKind> = [
+        .subscription, .invoice, .invoiceItem, .customerTransaction,
+    ]
+}
+
+extension MerchantRecord {
+    /// The list filters that this record of a customer's billing matches.
+    var billingFilters: [ListFilter] {
+        var pairs: [(BillingFilter.Field, String?)] = []
+        switch self {
+        case .subscription(let one):
+            pairs = [
+                (.customer, one.customer.description), (.status, one.status.name),
+                (.testClock, one.testClock?.description ?? ""),
+            ]
+            pairs += one.items.map { (.price, $0.price.id.description) }
+        case .invoice(let one):
+            pairs = [
+                (.customer, one.customer.description), (.status, one.status.name),
+                (.subscription, one.subscription?.description),
+                (.payment, one.payment?.description), (.payment, one.payment.map { _ in "any" }),
+                (.testClock, one.testClock?.description ?? ""),
+            ]
+        case .invoiceItem(let one):
+            pairs = [
+                (.customer, one.customer.description), (.pending, "\(one.status == .pending)"),
+            ]
+            if case .invoiced(let id) = one.status { pairs.append((.invoice, id.description)) }
+        case .customerTransaction(let one):
+            pairs = [(.customer, one.customer.description), (.invoice, one.invoice?.description)]
+        default: break
+        }
+        return pairs.compactMap { field, value in value.map { ListFilter(field, $0) } }
+    }
+}
+
+extension ListFilter {
+    fileprivate init(_ field: BillingFilter.Field, _ value: String) {
+        self.init(name: field.rawValue, value: value)
+    }
+}
+
+extension BillingList {
+    /// The value of a field that may have only one.
+    fileprivate func only(_ field: BillingFilter.Field) -> String? {
+        filters.first { $0.field == field && $0.values.count == 1 }?.values.first
+    }
+
+    /// The index takes either terms that all matches have, or terms of which each has one.
+    fileprivate var searchFilter: SearchFilter? {
+        let groups = filters.map { filter in filter.values.map { ListFilter(filter.field, $0) } }
+        return SearchFilter(groups.filter { $0.count == 1 }.flatMap { $0 })
+            ?? groups.first.flatMap { SearchFilter(anyOf: $0) }
+    }
+}
+
+extension ListPage<BillingList> {
+    fileprivate func includes(_ record: MerchantRecord) -> Bool {
+        if case .invoice(let invoice) = record, invoice.tentative != nil { return false }
+        let own = record.billingFilters
+        return !record.isDeleted && record.created.seconds >= createdFrom ?? .min
+            && record.created.seconds <= createdThrough ?? .max
+            && kind.filters.allSatisfy { filter in
+                filter.values.contains { own.contains(ListFilter(filter.field, $0)) }
+            }
+    }
+}
