@@ -43,7 +43,7 @@ struct BillingRequest {
             case .completed(.record(.invoice(let awaited))) = begun.state
         else { return .failure(.keyMismatch) }
         shard.services.first(InvoicingService.self)?.start(RecordID(.invoice, awaited.id.stem))
-        guard let (invoice, isKnown) = await outcome(of: awaited.id, by: deadline - Self.margin)
+        guard let (invoice, isKnown) = await outcome(of: awaited.id, by: deadline)
         else { return .failure(.unavailable) }
         let isPayment = if case .payInvoice = command { true } else { false }
         let mustBePaid = isPayment || awaited.tentative != nil
@@ -86,15 +86,17 @@ struct BillingRequest {
         return record.numbered(as: await context.replica.record(id))
     }
 
-    /// The invoice once its attempt has ended, or as it is at that time. Nil when the term ends.
-    private func outcome(of id: InvoiceID, by end: MonotonicInstant) async
+    /// The invoice once its attempt has ended, or as it is near the deadline; nil after the term.
+    private func outcome(of id: InvoiceID, by deadline: MonotonicInstant) async
         -> (Invoice, isKnown: Bool)?
     {
         var pause = Duration.milliseconds(1)
         while !shard.hasEnded, let invoice: Invoice = await context.replica.stored(id.stem) {
             let isTentative = invoice.tentative != nil && invoice.status != .deleted
             let isKnown = !invoice.awaitsAnswer && !isTentative
-            if isKnown || shard.loop.now + pause > end { return (invoice, isKnown) }
+            if isKnown || shard.loop.now + pause + Self.margin > deadline {
+                return (invoice, isKnown)
+            }
             await shard.loop.sleep(for: pause)
             pause = min(pause * 2, Self.pauseMax)
         }
