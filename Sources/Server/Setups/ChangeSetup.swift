@@ -31,6 +31,7 @@ struct ChangeSetup: RecordCommand {
         }
         if told == .setupSucceeded { try await keepAccount(of: intent, in: context, &facts) }
         facts.append(.recordChanged(.setupIntent(intent), told: told))
+        if told != nil { facts += await context.followSubscription(of: intent) }
         guard case .processing(let begun) = intent.status else {
             return .commit(facts, showing: .setupIntent(intent))
         }

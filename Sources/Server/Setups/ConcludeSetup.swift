@@ -31,6 +31,7 @@ struct ConcludeSetup: RecordCommand {
         if case .succeeded(let method, let networkID, _) = next.status, next.status != intent.status
         {
             facts += await keep(method.id, networkID, for: next.facts.customer, in: context)
+            facts += await context.followSubscription(of: next)
         } else if let saved, next.undecided?.method.id != saved.method,
             let page = await shard.replica.method(saved.method), page.instrument == .processorPage
         {
