@@ -13,6 +13,7 @@ paths:
           in: query
           description: Excludes `created` and `ending_before`.
           schema: {type: string, minLength: 1, maxLength: 512}
+        - {name: test_clock, in: query, schema: {$ref: "#/components/schemas/TestClockId"}}
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
         - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
@@ -59,6 +60,11 @@ paths:
                 individual_name: {type: string, maxLength: 150}
                 preferred_locales: {$ref: "#/components/schemas/Locales"}
                 invoice_settings: {$ref: "#/components/schemas/InvoiceSettingsParameter"}
+                balance: {$ref: "#/components/schemas/BalanceParameter"}
+                coupon: {$ref: "#/components/schemas/Text"}
+                promotion_code: {$ref: "#/components/schemas/Text"}
+                tax_exempt: {type: string, enum: ["", exempt, none, reverse]}
+                test_clock: {$ref: "#/components/schemas/TestClockId"}
                 expand: {$ref: "#/components/schemas/ExpandCustomer"}
             encoding:
               expand: {style: deepObject, explode: true}
@@ -115,6 +121,10 @@ paths:
                 individual_name: {type: string, maxLength: 150}
                 preferred_locales: {$ref: "#/components/schemas/Locales"}
                 invoice_settings: {$ref: "#/components/schemas/InvoiceSettingsParameter"}
+                balance: {$ref: "#/components/schemas/BalanceParameter"}
+                coupon: {$ref: "#/components/schemas/Text"}
+                promotion_code: {$ref: "#/components/schemas/Text"}
+                tax_exempt: {type: string, enum: ["", exempt, none, reverse]}
                 expand: {$ref: "#/components/schemas/ExpandCustomer"}
             encoding:
               expand: {style: deepObject, explode: true}
@@ -160,15 +170,68 @@ paths:
     get:
       operationId: listCustomerSubscriptions
       summary: List a customer's subscriptions
-      description: The list is always empty.
+      description: Those that have not ended. If there are any, a key has to read subscriptions too.
       x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
-        "200": {$ref: "#/components/responses/EmptyList"}
+        "200": {$ref: "#/components/responses/SubscriptionList"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+    post:
+      operationId: createCustomerSubscription
+      summary: Subscribe a customer
+      description: An alias of `/v1/subscriptions`.
+      x-permission: subscriptions:write
+      x-example: ["items[0][price]=PRICE_ID"]
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/NewSubscription"}
+      responses:
+        "200": {$ref: "#/components/responses/Subscription"}
+        "402": {$ref: "#/components/responses/CardError"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/customers/{id}/discount:
+    get:
+      operationId: getCustomerDiscount
+      summary: Retrieve a customer's discount
+      x-permission: customers:read
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/CustomerDiscount"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+    delete:
+      operationId: deleteCustomerDiscount
+      summary: Delete a customer's discount
+      x-permission: customers:write
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+      responses:
+        "200": {$ref: "#/components/responses/DeletedDiscount"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
 
   /v1/customers/{id}/tax_ids:
     get:
@@ -267,6 +330,10 @@ components:
       description: Customer.
       content:
         application/json: {schema: {$ref: "#/components/schemas/Customer"}}
+    CustomerDiscount:
+      description: Discount.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Discount"}}
     CustomerList:
       description: Customer list.
       content:
@@ -307,12 +374,29 @@ components:
     InvoiceSettingsParameter:
       type: object
       additionalProperties: false
-      required: [default_payment_method]
+      minProperties: 1
       properties:
-        default_payment_method:
-          anyOf:
-            - $ref: "#/components/schemas/PaymentMethodParameter"
-            - {type: string, maxLength: 0}
+        custom_fields:
+          anyOf: [{$ref: "#/components/schemas/CustomerInvoiceFields"}, {type: string, maxLength: 0}]
+        default_payment_method: {$ref: "#/components/schemas/DefaultMethodParameter"}
+        footer: {$ref: "#/components/schemas/Text"}
+
+    CustomerInvoiceFields:
+      type: array
+      maxItems: 4
+      items:
+        type: object
+        additionalProperties: false
+        required: [name, value]
+        properties:
+          name: {type: string, minLength: 1, maxLength: 40}
+          value: {type: string, minLength: 1, maxLength: 140}
+
+    BalanceParameter:
+      description: Negative for credit. The next invoice that is finalized takes it.
+      type: integer
+      minimum: -999999999999
+      maximum: 999999999999
 
     Locales:
       description: Language tags, the most preferred first. They are only stored and shown.
@@ -330,25 +414,30 @@ components:
         id: {$ref: "#/components/schemas/CustomerId"}
         object: {type: string, enum: [customer]}
         address: {anyOf: [{$ref: "#/components/schemas/Address"}, {type: "null"}]}
-        balance: {type: integer, enum: [0]}
+        balance: {description: Negative for credit., type: integer}
         business_name: {type: string}
         created: {$ref: "#/components/schemas/Time"}
-        currency: {type: "null"}
+        currency: {type: [string, "null"]}
         default_source: {type: "null"}
-        delinquent: {type: boolean, enum: [false]}
+        delinquent: {type: boolean}
         description: {type: [string, "null"]}
-        discount: {type: "null"}
+        discount: {anyOf: [{$ref: "#/components/schemas/Discount"}, {type: "null"}]}
         email: {type: [string, "null"]}
         individual_name: {type: string}
+        invoice_credit_balance:
+          description: Only when expanded. Positive for credit.
+          type: object
+          additionalProperties: {type: integer}
         invoice_prefix: {type: string}
         invoice_settings:
           type: object
           additionalProperties: false
           required: [custom_fields, default_payment_method, footer, rendering_options]
           properties:
-            custom_fields: {type: "null"}
+            custom_fields:
+              anyOf: [{$ref: "#/components/schemas/CustomerInvoiceFields"}, {type: "null"}]
             default_payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
-            footer: {type: "null"}
+            footer: {type: [string, "null"]}
             rendering_options: {type: "null"}
         livemode: {type: boolean}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -357,10 +446,10 @@ components:
         preferred_locales: {$ref: "#/components/schemas/Locales"}
         shipping: {anyOf: [{$ref: "#/components/schemas/Shipping"}, {type: "null"}]}
         sources: {$ref: "#/components/schemas/EmptyList"}
-        subscriptions: {$ref: "#/components/schemas/EmptyList"}
+        subscriptions: {$ref: "#/components/schemas/SubscriptionList"}
         tax_ids: {$ref: "#/components/schemas/EmptyList"}
-        tax_exempt: {type: string, enum: [none]}
-        test_clock: {type: "null"}
+        tax_exempt: {type: string, enum: [exempt, none, reverse]}
+        test_clock: {anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/TestClock"}]}
 
     DeletedCustomer:
       type: object

@@ -100,6 +100,8 @@ components:
                 - $ref: "#/components/schemas/Charge"
                 - $ref: "#/components/schemas/Refund"
                 - $ref: "#/components/schemas/Customer"
+                - $ref: "#/components/schemas/Subscription"
+                - $ref: "#/components/schemas/Discount"
                 - $ref: "#/components/schemas/PaymentMethod"
                 - $ref: "#/components/schemas/DeletedCustomer"
                 - $ref: "#/components/schemas/Mandate"

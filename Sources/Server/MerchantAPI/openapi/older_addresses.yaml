@@ -205,6 +205,77 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/KeyInUse"}
 
+  /v1/customers/{id}/subscriptions/{part}:
+    get:
+      operationId: getCustomerSubscription
+      summary: Retrieve a customer's subscription
+      description: An alias of `/v1/subscriptions/{id}`.
+      x-permission: subscriptions:read
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - name: part
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/SubscriptionId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/Subscription"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+    post:
+      operationId: updateCustomerSubscription
+      summary: Update a customer's subscription
+      description: An alias of `/v1/subscriptions/{id}`.
+      x-permission: subscriptions:write
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - name: part
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/SubscriptionId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/SubscriptionChange"}
+      responses:
+        "200": {$ref: "#/components/responses/Subscription"}
+        "402": {$ref: "#/components/responses/CardError"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+    delete:
+      operationId: cancelCustomerSubscription
+      summary: Cancel a customer's subscription
+      description: An alias of `/v1/subscriptions/{id}`.
+      x-permission: subscriptions:write
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - name: part
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/SubscriptionId"}
+        - {name: invoice_now, in: query, schema: {type: boolean}}
+        - {name: prorate, in: query, schema: {type: boolean}}
+        - name: cancellation_details
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/CancellationParameter"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+      responses:
+        "200": {$ref: "#/components/responses/Subscription"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
   /v1/customers/{id}/cards:
     get:
       operationId: listCustomerCards
