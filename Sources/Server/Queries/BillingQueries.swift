@@ -131,7 +131,8 @@ extension BillingList {
 
     /// The index takes either terms that all matches have, or terms of which each has one.
     fileprivate var searchFilter: SearchFilter? {
-        let groups = filters.map { filter in filter.values.map { ListFilter(filter.field, $0) } }
+        let groups = filters.filter { $0.field != .periodStart && $0.field != .periodEnd }
+            .map { filter in filter.values.map { ListFilter(filter.field, $0) } }
         return SearchFilter(groups.filter { $0.count == 1 }.flatMap { $0 })
             ?? groups.first.flatMap { SearchFilter(anyOf: $0) }
     }
@@ -144,7 +145,19 @@ extension ListPage<BillingList> {
         return !record.isDeleted && record.created.seconds >= createdFrom ?? .min
             && record.created.seconds <= createdThrough ?? .max
             && kind.filters.allSatisfy { filter in
-                filter.values.contains { own.contains(ListFilter(filter.field, $0)) }
+                filter.includesPeriod(of: record)
+                    ?? filter.values.contains { own.contains(ListFilter(filter.field, $0)) }
             }
+    }
+}
+
+extension BillingFilter {
+    /// Nil for a filter by anything else.
+    fileprivate func includesPeriod(of record: MerchantRecord) -> Bool? {
+        guard field == .periodStart || field == .periodEnd else { return nil }
+        let bounds = values.compactMap { Int64($0) }
+        guard case .subscription(let one) = record, bounds.count == 2 else { return false }
+        let seconds = (field == .periodStart ? one.period.start : one.period.end).seconds
+        return seconds >= bounds[0] && seconds <= bounds[1]
     }
 }

@@ -18,7 +18,9 @@ extension CommandContext {
         }
         // The waiting one is nearly always the newest.
         for id in details.billing.subscriptions.reversed() {
-            guard case .subscription(var next)? = await replica.record(RecordID(.subscription, id.stem)),
+            guard
+                case .subscription(var next)? = await replica.record(
+                    RecordID(.subscription, id.stem)),
                 next.pendingSetup == intent.facts.id
             else { continue }
             next.version += 1

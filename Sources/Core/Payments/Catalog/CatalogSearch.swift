@@ -16,6 +16,7 @@ extension MerchantRecord {
         case (.lookupKey, .price(let price)): price.lookupKey
         case (.product, .price(let price)): price.product.description
         case (.type, .price(let price)): price.type
+        case (.status, .subscription(let subscription)): subscription.status.name
         default: nil
         }
     }

@@ -157,14 +157,7 @@ extension ParameterFate {
             ("POST files", "file_link_data[expires_at] file_link_data[metadata]")),
         .ignored(
             "Sunny calculates no tax, and has no meters whose usage could be cleared.",
-            (
-                subscriptions,
-                """
-                add_invoice_items[price_data][tax_behavior] automatic_tax[liability]
-                items[price_data][tax_behavior]
-                """
-            ),
-            (subscriptionItems, "price_data[tax_behavior]"),
+            (subscriptions, "automatic_tax[liability]"),
             ("POST subscriptions/:id", "items[clear_usage]"),
             ("DELETE subscription_items/:id", "clear_usage")),
         .ignored(

@@ -48,6 +48,8 @@ package enum RequestPath {
     private static let foreignParts: [String: String] = [
         "subscription_items usage_records": "Usage records",
         "subscription_items usage_record_summaries": "Usage records",
+        "subscriptions migrate": "Changes of a subscription's billing_mode",
+        "subscriptions pause": "Pauses of a whole subscription (use pause_collection)",
         "customers tax_ids": "Tax ids",
         "invoices send": "Invoices that are sent (send_invoice)",
     ]

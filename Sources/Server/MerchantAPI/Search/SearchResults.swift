@@ -52,6 +52,10 @@ enum SearchResults {
         try await records(.prices, CatalogRoutes.prices, &call)
     }
 
+    static func subscriptions(_ call: inout APICall) async throws(APIError) -> Answer {
+        try await records(.subscriptions, SubscriptionRoutes.resource, &call)
+    }
+
     private static func records(
         _ kind: SearchPage.Kind, _ resource: RecordResource, _ call: inout APICall
     ) async throws(APIError) -> Answer {

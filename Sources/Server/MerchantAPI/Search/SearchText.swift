@@ -137,6 +137,7 @@ struct SearchText {
                 ("currency", .currency, false), ("lookup_key", .lookupKey, false),
                 ("product", .product, false), ("type", .type, false),
             ]
+        case .subscriptions: [("created", .created, true), ("status", .status, false)]
         case .payments:
             [
                 ("amount", .amount, true), ("created", .created, true),

@@ -131,6 +131,13 @@ extension Parameters {
         return .inline(product, amount: amount, currency, recurrence)
     }
 
+    /// That of `price_data`.
+    mutating func inlineTaxBehavior(
+        name: (String) -> String
+    ) throws(APIError) -> Price.TaxBehavior? {
+        try word("\(name("price_data"))[tax_behavior]", of: Price.TaxBehavior.allCases)
+    }
+
     /// A number of units, from 0 on. The shard checks the amount that they make.
     mutating func billedQuantity(_ name: String) throws(APIError) -> Int64? {
         guard let quantity = try integer(name) else { return nil }

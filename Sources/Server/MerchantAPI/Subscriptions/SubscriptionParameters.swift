@@ -220,6 +220,7 @@ enum SubscriptionParameters {
             item.isDiscountable = try parameters.boolean("\(one)[discountable]")
             item.taxRates = try parameters.taxRateIDs("\(one)[tax_rates]")
             item.metadata = try parameters.metadataUpdate("\(one)[metadata]")
+            item.taxBehavior = try parameters.inlineTaxBehavior { "\(one)[\($0)]" }
             item.price = try parameters.priceSource(name: { "\(one)[\($0)]" }, isRecurring: false)
             guard item.price != nil else { throw .missing("\(one)[price]") }
             items.append(item)

@@ -15,6 +15,10 @@ enum SubscriptionRoutes {
             "GET", "/v1/subscriptions", .list(.subscription), list,
             key: .subscriptions, team: .read, feature: .billing),
         .query(
+            "GET", "/v1/subscriptions/search", .searchResult(.subscription),
+            SearchResults.subscriptions,
+            key: .subscriptions, team: .read, feature: .billing),
+        .query(
             "GET", "/v1/subscriptions/:id", .subscription, resource.retrieve,
             key: .subscriptions, team: .read, feature: .billing),
         .command(
@@ -66,6 +70,14 @@ enum SubscriptionRoutes {
         for (name, field, kind, isID) in named {
             let id = try call.parameters.id(name, of: kind) { isID($0) ? $0 : nil }
             if let id { filters.append(BillingFilter(field, id)) }
+        }
+        let ranges: [(String, BillingFilter.Field)] = [
+            ("current_period_end", .periodEnd), ("current_period_start", .periodStart),
+        ]
+        for (name, field) in ranges {
+            let (from, through) = try call.parameters.creationRange(name)
+            guard from != nil || through != nil else { continue }
+            filters.append(BillingFilter(field, "\(from ?? .min)", "\(through ?? .max)"))
         }
         let words = (running + ended).map { ($0, [$0]) } + [("all", []), ("ended", ended)]
         let statuses =

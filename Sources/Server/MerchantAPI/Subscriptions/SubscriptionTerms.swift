@@ -71,6 +71,7 @@ extension Parameters {
         change.metadata = try metadataUpdate(name("metadata"))
         change.quantity = try billedQuantity(name("quantity"))
         change.taxRates = try taxRateIDs(name("tax_rates"))
+        change.taxBehavior = try inlineTaxBehavior(name: name)
         change.price = try priceSource(name: name, isRecurring: true)
         return change
     }

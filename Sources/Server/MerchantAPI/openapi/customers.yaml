@@ -377,7 +377,9 @@ components:
       minProperties: 1
       properties:
         custom_fields:
-          anyOf: [{$ref: "#/components/schemas/CustomerInvoiceFields"}, {type: string, maxLength: 0}]
+          anyOf:
+            - $ref: "#/components/schemas/CustomerInvoiceFields"
+            - {type: string, maxLength: 0}
         default_payment_method: {$ref: "#/components/schemas/DefaultMethodParameter"}
         footer: {$ref: "#/components/schemas/Text"}
 

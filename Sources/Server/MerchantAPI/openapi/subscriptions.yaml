@@ -421,7 +421,10 @@ components:
                 resumes_at: {$ref: "#/components/schemas/BillingTime"}
             - {type: string, maxLength: 0}
         proration_date: {$ref: "#/components/schemas/BillingTime"}
-        items: {type: array, maxItems: 40, items: {$ref: "#/components/schemas/ItemChangeParameter"}}
+        items:
+          type: array
+          maxItems: 40
+          items: {$ref: "#/components/schemas/ItemChangeParameter"}
         add_invoice_items: {$ref: "#/components/schemas/AddedInvoiceItems"}
         cancel_at: {$ref: "#/components/schemas/CancelAtParameter"}
         cancel_at_period_end: {type: boolean}

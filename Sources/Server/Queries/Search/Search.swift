@@ -68,7 +68,8 @@ extension SearchPage {
             query.matches(payment, hasText: hasText) ? [SearchMatch(object: object)] : []
         case (.customers, .customer(let customer)) where number > 0:
             query.matches(customer) ? [SearchMatch(object: object)] : []
-        case (_, .catalog(let record)) where number > 0:
+        case (_, .catalog(let record)) where number > 0,
+            (_, .billing(let record)) where number > 0:
             query.matches(record) ? [SearchMatch(object: object)] : []
         default: []
         }
@@ -79,13 +80,14 @@ extension SearchPage {
         for match in found {
             if case .customer(let customer) = match.object { records.append(.customer(customer)) }
             if case .catalog(let record) = match.object { records.append(record) }
+            if case .billing(let record) = match.object { records.append(record) }
             guard case .payment(let payment, _) = match.object else { continue }
             parts.append(PaymentPart(payment: payment, number: match.number))
         }
         return switch kind {
         case .payments: .payments(parts.map(\.payment), hasMore: hasMore)
         case .charges: .parts(parts, hasMore: hasMore)
-        case .customers, .products, .prices: .objects(records, hasMore: hasMore)
+        case .customers, .products, .prices, .subscriptions: .objects(records, hasMore: hasMore)
         }
     }
 }

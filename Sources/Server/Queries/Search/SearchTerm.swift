@@ -72,7 +72,11 @@ package struct SearchTerm: Hashable, Sendable {
             case .catalog(let record):
                 record.catalogFilters.map { SearchTerm($0) }
                     + all(record.metadata) { record.searchValue($0) }
-            case .billing(let record): record.billingFilters.map { SearchTerm($0) }
+            case .billing(let record):
+                record.billingFilters.map { SearchTerm($0) }
+                    + all(record.kind == .subscription ? record.metadata : []) {
+                        record.searchValue($0)
+                    }
             case .transaction(let transaction): transaction.filters.map { SearchTerm($0) }
             }
         let texts = object.searchTexts + object.searchReferences

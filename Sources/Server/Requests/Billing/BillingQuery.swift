@@ -18,6 +18,8 @@ public struct BillingFilter: Hashable, Sendable {
     public enum Field: String, Sendable, BinaryCodable {
         case customer, subscription, status, price, invoice, pending, payment, coupon, code, active
         case inclusive, testClock
+        /// Their values are the first and the last second of a range.
+        case periodStart, periodEnd
     }
 
     public let field: Field

@@ -8,6 +8,8 @@ public struct SearchPage: Hashable, Sendable {
         case charges, customers
         /// From version 10 of the cluster on.
         case products, prices
+        /// From version 23 on.
+        case subscriptions
 
         /// Nil for payments and their charges.
         public var recordKind: RecordKind? {
@@ -16,6 +18,7 @@ public struct SearchPage: Hashable, Sendable {
             case .customers: .customer
             case .products: .product
             case .prices: .price
+            case .subscriptions: .subscription
             }
         }
     }
