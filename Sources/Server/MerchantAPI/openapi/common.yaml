@@ -30,6 +30,8 @@ x-tagGroups:
       Customers]
   - name: Checkout
     tags: [Checkout Sessions, Payment links, Products, Prices, Customer sessions, Elements sessions]
+  - name: Billing
+    tags: [Subscriptions, Subscription items]
   - name: Money
     tags: [Balance, Balance transactions, Payouts, Disputes, Files, Reports]
   - name: Fraud
