@@ -13,7 +13,8 @@ extension CommandContext {
         case .requiresPaymentMethod, .requiresConfirmation, .requiresAction, .processing, .accepted:
             return []
         }
-        guard let id = intent.facts.customer, let details = await customer(id)?.details else {
+        guard let id = intent.facts.customer, let details = await replica.customer(id)?.details
+        else {
             return []
         }
         // The waiting one is nearly always the newest.
