@@ -20,9 +20,14 @@ public enum ChartMeasure: String, CaseIterable, Sendable {
     case volumeForecast = "volume_forecast"
     case cashForecast = "cash_forecast"
     case disputeLimits = "dispute_limits"
+    case recurringRevenue = "recurring_revenue"
+    case churn
+    case failedRenewals = "failed_renewals"
 
     /// Whether it needs one currency.
-    var isMoney: Bool { [.volume, .fees, .refunds, .volumeForecast, .cashForecast].contains(self) }
+    var isMoney: Bool {
+        [.volume, .fees, .refunds, .volumeForecast, .cashForecast, .recurringRevenue].contains(self)
+    }
 
     var form: any ChartForm.Type {
         switch self {
@@ -31,6 +36,7 @@ public enum ChartMeasure: String, CaseIterable, Sendable {
         case .customers, .cohorts: CustomerChart.self
         case .volumeForecast, .cashForecast: ForecastChart.self
         case .disputeLimits: LimitChart.self
+        case .recurringRevenue, .churn, .failedRenewals: SubscriptionChart.self
         }
     }
 
@@ -39,6 +45,8 @@ public enum ChartMeasure: String, CaseIterable, Sendable {
         switch self {
         case .fees, .cashForecast: .balanceTransactions
         case .refunds: .refunds
+        case .recurringRevenue, .failedRenewals: .invoices
+        case .churn: .subscriptions
         case .disputes: .disputes
         case .volume, .payments, .approvalRate, .disputeRate, .customers, .cohorts,
             .volumeForecast, .disputeLimits:

@@ -10,11 +10,14 @@ import { ForecastView } from "./ForecastView";
 import { LimitsView } from "./LimitsView";
 import { RingsView } from "./RingsView";
 import { SeriesView } from "./SeriesView";
+import { ChurnView, RenewalsView, RevenueView } from "./SubscriptionViews";
 
 const FILTERS = { country: "DE", method: "card", brand: "visa", link: "" };
 const FILTERED = ["currency", "time_zone", ...Object.keys(FILTERS)];
 const TIMED = [...FILTERED, "days", "from", "to", "step"];
 const SPLIT = [...TIMED, "by"];
+/** Subscriptions and invoices name no payment method. */
+const BILLED = TIMED.filter((name) => !(name in FILTERS));
 
 type View = (props: ViewProps<never>) => JSX.Element;
 type Measure = [name: string, title: string, view: View, takes: string[]];
@@ -31,6 +34,9 @@ const MEASURES: Measure[] = [
   ["dispute_limits", "Dispute limits", LimitsView, []],
   ["customers", "Returning customers", CustomersView, TIMED],
   ["cohorts", "Cohorts", CohortsView, TIMED],
+  ["recurring_revenue", "Recurring revenue", RevenueView, BILLED],
+  ["churn", "Churn", ChurnView, BILLED],
+  ["failed_renewals", "Failed renewals", RenewalsView, BILLED],
   ["volume_forecast", "Forecast of volume", ForecastView, FILTERED],
   ["cash_forecast", "Forecast of cash for payouts", ForecastView, FILTERED],
   ["rings", "Rings", RingsView, []],
@@ -155,7 +161,7 @@ export function Composer(props: ComposerProps): JSX.Element {
   const zones = useMemo((): Options => [["", "This browser's"], ...named(zoneNames())], []);
   const splits = named([...Object.keys(FILTERS), ...scope ? ["account"] : []]);
   const currencies: Options = [
-    ["", /volume|fees|refunds|cash/.test(measure) ? "The most used" : "All"],
+    ["", /volume|fees|refunds|cash|revenue/.test(measure) ? "The most used" : "All"],
     ...(answer?.currencies ?? []).map((code): Options[0] => [code, code.toUpperCase()]),
   ];
   const filterCount = given.filter(([name]) => name in FILTERS || name === "time_zone").length;
@@ -186,7 +192,7 @@ export function Composer(props: ComposerProps): JSX.Element {
             <details>
               <summary>Filters and time zone{filterCount > 0 && `: ${filterCount} set`}</summary>
               <div className="choices">
-                {Object.entries(FILTERS).map(([name, example]) => (
+                {takes.includes("link") && Object.entries(FILTERS).map(([name, example]) => (
                   <Typed key={name} name={name} placeholder={example && `such as ${example}`} />
                 ))}
                 <Listed name="time_zone" label="Time zone" options={zones} />

@@ -99,6 +99,7 @@ extension ParameterFate {
             (customers, "tax tax_id_data"),
             (products, "tax_code tax_details"),
             ("POST prices", "product_data[tax_code] product_data[tax_details]"),
+            ("POST plans", "product[tax_code] product[tax_details]"),
             (
                 pages,
                 """

@@ -46,6 +46,7 @@ extension ParameterFate {
                 "GET payment_intents setup_intents checkout/sessions payment_methods",
                 "customer_account"
             ),
+            ("POST promotion_codes GET promotion_codes", "customer_account"),
             (setups, "attach_to_self=false flow_directions=inbound"),
             ("GET setup_intents", "attach_to_self=false")),
         .refused(
@@ -222,11 +223,26 @@ extension ParameterFate {
             "Sunny has no subscriptions, invoices or balances of customers.",
             (pages, "invoice_creation invoice_creation[enabled]=false"),
             (orders, "line_items[price_data][recurring]"),
-            ("POST prices", "recurring="),
-            ("POST products", "default_price_data[recurring]="),
-            ("GET prices", "recurring"),
             ("GET checkout/sessions", "subscription"),
             (refunds, "currency customer origin")),
+        .refused(
+            "Sunny has no meters: a subscription's quantity is billed in advance.",
+            ("POST prices", "recurring[meter] recurring[usage_type]=licensed"),
+            ("GET prices", "recurring[meter]"),
+            ("POST plans", "meter usage_type=licensed")),
+        .refused(
+            "Sunny chooses the id of a plan. For a name of your own, give its price a lookup_key.",
+            ("POST plans", "id")),
+        .refused(
+            "It is fixed when the plan is created: create another, and archive this one.",
+            ("POST plans/:id", "product trial_period_days")),
+        .refused(
+            "A coupon's amount and a promotion code's minimum have one currency.",
+            ("POST coupons coupons/:id", "currency_options"),
+            ("POST promotion_codes promotion_codes/:id", "restrictions[currency_options]")),
+        .refused(
+            "A customer gets its test clock when it is created: create one with test_clock.",
+            ("POST test_helpers/test_clocks", "customer")),
         .refused(
             "A price is one amount for each unit, in one currency.",
             (
@@ -237,6 +253,7 @@ extension ParameterFate {
                 """
             ),
             ("POST prices prices/:id", "currency_options="),
+            ("POST plans", "billing_scheme=per_unit tiers tiers_mode transform_usage"),
             (
                 "POST products",
                 """

@@ -10,7 +10,7 @@ extension ParameterFate {
         .stored(
             "A product's texts and marks are for the shop: no payment uses them.",
             (products, "shippable statement_descriptor unit_label url"),
-            ("POST prices prices/:id", "nickname")),
+            ("POST prices prices/:id plans plans/:id", "nickname")),
         .stored(
             "Sunny calculates no tax.",
             ("POST prices prices/:id", "tax_behavior")),

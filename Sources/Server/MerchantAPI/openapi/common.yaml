@@ -31,7 +31,8 @@ x-tagGroups:
   - name: Checkout
     tags: [Checkout Sessions, Payment links, Products, Prices, Customer sessions, Elements sessions]
   - name: Billing
-    tags: [Subscriptions, Subscription items]
+    tags: [Plans, Coupons, Promotion codes, Tax rates, Test clocks, Billing settings,
+      Subscriptions, Subscription items]
   - name: Money
     tags: [Balance, Balance transactions, Payouts, Disputes, Files, Reports]
   - name: Fraud

@@ -121,6 +121,11 @@ components:
                 - $ref: "#/components/schemas/PaymentLink"
                 - $ref: "#/components/schemas/Product"
                 - $ref: "#/components/schemas/Price"
+                - $ref: "#/components/schemas/Plan"
+                - $ref: "#/components/schemas/Coupon"
+                - $ref: "#/components/schemas/PromotionCode"
+                - $ref: "#/components/schemas/TaxRate"
+                - $ref: "#/components/schemas/TestClock"
             previous_attributes:
               description: >-
                 The earlier values of the members that an update has changed; of `metadata`, those
@@ -154,6 +159,10 @@ components:
             checkout.session.async_payment_failed, checkout.session.async_payment_succeeded,
             checkout.session.expired, payment_link.created, payment_link.updated, review.opened,
             price.created, price.updated, product.created, product.deleted, product.updated,
+            plan.created, plan.updated, coupon.created, coupon.deleted, coupon.updated,
+            promotion_code.created, promotion_code.updated, tax_rate.created, tax_rate.updated,
+            test_helpers.test_clock.advancing, test_helpers.test_clock.created,
+            test_helpers.test_clock.deleted, test_helpers.test_clock.ready,
             privacy.redaction_job.canceled, privacy.redaction_job.created,
             privacy.redaction_job.ready, privacy.redaction_job.succeeded, device.created,
             device.gap_detected, device.revoked, device.sale.conflicted, device.sale.refused,

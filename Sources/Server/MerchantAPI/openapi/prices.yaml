@@ -17,6 +17,16 @@ paths:
         - {name: currency, in: query, schema: {$ref: "#/components/schemas/CurrencyParameter"}}
         - {name: product, in: query, schema: {$ref: "#/components/schemas/ProductId"}}
         - {name: type, in: query, schema: {type: string, enum: [one_time, recurring]}}
+        - name: recurring
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: object
+            additionalProperties: false
+            properties:
+              interval: {type: string, enum: [day, week, month, year]}
+              usage_type: {type: string, enum: [licensed]}
         - name: lookup_keys
           in: query
           style: deepObject
@@ -46,6 +56,7 @@ paths:
           application/x-www-form-urlencoded:
             schema: {$ref: "#/components/schemas/PriceParameters"}
             encoding:
+              recurring: {style: deepObject, explode: true}
               product_data: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -151,6 +162,7 @@ components:
         unit_amount_decimal: {$ref: "#/components/schemas/DecimalAmount"}
         product: {$ref: "#/components/schemas/ProductId"}
         product_data: {$ref: "#/components/schemas/StoredProductData"}
+        recurring: {$ref: "#/components/schemas/RecurrenceParameter"}
         billing_scheme: {type: string, enum: [per_unit]}
         active: {type: boolean}
         lookup_key: {type: string, maxLength: 200}
@@ -159,6 +171,33 @@ components:
         tax_behavior: {$ref: "#/components/schemas/TaxBehavior"}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
         expand: {$ref: "#/components/schemas/Expand"}
+
+    RecurrenceParameter:
+      type: object
+      additionalProperties: false
+      required: [interval]
+      properties:
+        interval: {type: string, enum: [day, week, month, year]}
+        interval_count:
+          description: Together at most three years.
+          type: integer
+          minimum: 1
+        trial_period_days: {type: integer, minimum: 0, maximum: 730}
+        usage_type: {type: string, enum: [licensed]}
+
+    Recurrence:
+      type: object
+      additionalProperties: false
+      required: [interval, interval_count, meter, trial_period_days, usage_type]
+      properties:
+        aggregate_usage:
+          description: Only before 2025-03-31.basil.
+          type: "null"
+        interval: {type: string, enum: [day, week, month, year]}
+        interval_count: {type: integer}
+        meter: {type: "null"}
+        trial_period_days: {type: [integer, "null"]}
+        usage_type: {type: string, enum: [licensed]}
 
     StoredProductData:
       type: object
@@ -242,7 +281,7 @@ components:
           type: object
         product: {anyOf: [{type: string}, {$ref: "#/components/schemas/Product"}]}
         tax_behavior: {$ref: "#/components/schemas/TaxBehavior"}
-        type: {type: string, enum: [one_time]}
+        type: {type: string, enum: [one_time, recurring]}
         unit_amount:
           description: Null with a fraction.
           type: [integer, "null"]
@@ -250,6 +289,6 @@ components:
         custom_unit_amount: {type: "null"}
         lookup_key: {type: [string, "null"]}
         nickname: {type: [string, "null"]}
-        recurring: {type: "null"}
+        recurring: {anyOf: [{$ref: "#/components/schemas/Recurrence"}, {type: "null"}]}
         tiers_mode: {type: "null"}
         transform_quantity: {type: "null"}

@@ -211,6 +211,7 @@ components:
       additionalProperties: false
       required: [currency]
       properties:
+        recurring: {$ref: "#/components/schemas/RecurrenceParameter"}
         currency: {$ref: "#/components/schemas/CurrencyParameter"}
         unit_amount: {type: integer, minimum: 0, maximum: 999999999999}
         unit_amount_decimal: {$ref: "#/components/schemas/DecimalAmount"}

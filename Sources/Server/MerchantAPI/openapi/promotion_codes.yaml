@@ -1,0 +1,193 @@
+tag: Promotion codes
+
+paths:
+  /v1/promotion_codes:
+    get:
+      operationId: listPromotionCodes
+      summary: List promotion codes
+      description: >-
+        `code` ignores the case of letters.
+      x-permission: promotion_codes:read
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/PromotionCodeId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/PromotionCodeId"}}
+        - $ref: "#/components/parameters/created"
+        - {name: active, in: query, schema: {type: boolean}}
+        - {name: code, in: query, schema: {type: string}}
+        - {name: coupon, in: query, schema: {$ref: "#/components/schemas/CouponId"}}
+        - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/PromotionCodeList"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+    post:
+      operationId: createPromotionCode
+      summary: Create a promotion code
+      x-permission: promotion_codes:write
+      x-manual: [docs/reference/api/coupons.md]
+      x-example: ["promotion[type]=coupon", "promotion[coupon]=COUPON_ID", code=SPRING]
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/PromotionCodeParameters"}
+            encoding:
+              promotion: {style: deepObject, explode: true}
+              restrictions: {style: deepObject, explode: true}
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/PromotionCode"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/promotion_codes/{id}:
+    get:
+      operationId: getPromotionCode
+      summary: Retrieve a promotion code
+      x-permission: promotion_codes:read
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/PromotionCodeId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/PromotionCode"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+    post:
+      operationId: updatePromotionCode
+      summary: Update a promotion code
+      x-permission: promotion_codes:write
+      x-example: [active=false]
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/PromotionCodeId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/PromotionCodeChange"}
+            encoding:
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/PromotionCode"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+components:
+  responses:
+    PromotionCode:
+      description: Promotion code.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/PromotionCode"}}
+    PromotionCodeList:
+      description: Promotion code list.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/PromotionCodeList"}}
+
+  schemas:
+    PromotionCodeId: {type: string, pattern: '^promo_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+
+    PromotionCodeParameters:
+      type: object
+      additionalProperties: false
+      properties:
+        promotion:
+          type: object
+          additionalProperties: false
+          required: [type, coupon]
+          properties:
+            type: {type: string, enum: [coupon]}
+            coupon: {$ref: "#/components/schemas/CouponId"}
+        coupon:
+          description: In place of `promotion`, before 2025-09-30.clover.
+          $ref: "#/components/schemas/CouponId"
+        code: {type: string, pattern: '^[0-9A-Za-z_-]{0,500}$'}
+        active: {type: boolean}
+        customer: {$ref: "#/components/schemas/CustomerId"}
+        expires_at: {type: integer}
+        max_redemptions: {type: integer, minimum: 1}
+        restrictions:
+          type: object
+          additionalProperties: false
+          properties:
+            first_time_transaction: {type: boolean}
+            minimum_amount: {type: integer, minimum: 1, maximum: 999999999999}
+            minimum_amount_currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    PromotionCodeChange:
+      type: object
+      additionalProperties: false
+      properties:
+        active: {type: boolean}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    PromotionCodeList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/PromotionCode"}}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    PromotionCode:
+      type: object
+      additionalProperties: false
+      required: [id, object, active, code, created, customer, customer_account, expires_at,
+        livemode, max_redemptions, metadata, restrictions, times_redeemed]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [promotion_code]}
+        active:
+          description: Whether it and its coupon can still be redeemed.
+          type: boolean
+        code: {type: string}
+        coupon:
+          description: Only before 2025-09-30.clover.
+          $ref: "#/components/schemas/Coupon"
+        created: {$ref: "#/components/schemas/Time"}
+        customer:
+          anyOf:
+            - {type: string}
+            - {$ref: "#/components/schemas/Customer"}
+            - {$ref: "#/components/schemas/DeletedCustomer"}
+            - {type: "null"}
+        customer_account: {type: "null"}
+        expires_at: {type: [integer, "null"]}
+        livemode: {type: boolean}
+        max_redemptions: {type: [integer, "null"]}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        promotion: {$ref: "#/components/schemas/CouponSource"}
+        restrictions:
+          type: object
+          additionalProperties: false
+          required: [first_time_transaction, minimum_amount, minimum_amount_currency]
+          properties:
+            first_time_transaction: {type: boolean}
+            minimum_amount: {type: [integer, "null"]}
+            minimum_amount_currency: {type: [string, "null"]}
+        times_redeemed: {type: integer}
