@@ -13,7 +13,10 @@ extension APIRoute {
         ChargeRoutes.all,
         TokenRoutes.all,
         RefundRoutes.all,
+        InvoiceRoutes.all,
+        InvoiceItemRoutes.all,
         InvoicePaymentRoutes.all,
+        CustomerTransactionRoutes.all,
         SetupRoutes.all,
         CustomerRoutes.all,
         CustomerSessionRoutes.all,
@@ -65,7 +68,9 @@ extension MerchantRecord {
             nil
         case .subscription(let subscription): subscription
 
-        case .invoice, .invoiceItem, .customerTransaction: nil
+        case .invoice(let invoice): invoice
+        case .invoiceItem(let item): item
+        case .customerTransaction(let transaction): transaction
 
         case .coupon(let coupon): coupon
         case .promotionCode(let code): code
@@ -100,7 +105,9 @@ extension RecordKind {
         case .deviceSale: DeviceRoutes.sales
         case .subscription: SubscriptionRoutes.resource
 
-        case .invoice, .invoiceItem, .customerTransaction: nil
+        case .invoice: InvoiceRoutes.resource
+        case .invoiceItem: InvoiceItemRoutes.resource
+        case .customerTransaction: CustomerTransactionRoutes.resource
 
         case .coupon: TermsRoutes.coupons
         case .promotionCode: TermsRoutes.codes

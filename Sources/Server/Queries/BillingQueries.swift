@@ -60,7 +60,7 @@ extension Replica where Machine == GatewayMachine {
 
     /// All records that may match, where another row names them; nil where a scan is needed.
     private func candidates(for list: BillingList) async -> [RecordID]? {
-        if list.kind == .invoice, let text = list.only(.payment), text != "any" {
+        if list.kind == .invoice, let text = list.only(.payment) {
             guard let id = PaymentID(text) else { return [] }
             // A restore may have given an invoice a payment that does not name it.
             return await payment(id)?.terms.details.invoice.map { [RecordID(.invoice, $0.stem)] }
@@ -101,7 +101,8 @@ extension MerchantRecord {
             pairs = [
                 (.customer, one.customer.description), (.status, one.status.name),
                 (.subscription, one.subscription?.description),
-                (.payment, one.payment?.description), (.payment, one.payment.map { _ in "any" }),
+                (.payment, one.payment?.description), (.paymentStatus, one.paymentStatus),
+                (.held, "\(one.collection == .held)"),
                 (.testClock, one.testClock?.description ?? ""),
             ]
         case .invoiceItem(let one):

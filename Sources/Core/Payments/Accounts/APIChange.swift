@@ -3,7 +3,7 @@
 /// of this list.
 public enum APIChange: CaseIterable, Sendable {
     case customerLists, displayItems, authenticationFlags
-    case deferredIntent, guestCustomers, linePrices, sessionShipping
+    case deferredIntent, guestCustomers, linePrices, sessionShipping, pendingItems
     case latestCharge, unexpandedRefunds
     case automaticMethods
     case asynchronousCapture, marketingFeatures
@@ -16,7 +16,8 @@ public enum APIChange: CaseIterable, Sendable {
     public var date: Int {
         switch self {
         case .customerLists, .displayItems, .authenticationFlags: 2020_08_27
-        case .deferredIntent, .guestCustomers, .linePrices, .sessionShipping: 2022_08_01
+        case .deferredIntent, .guestCustomers, .linePrices, .sessionShipping, .pendingItems:
+            2022_08_01
         case .latestCharge, .unexpandedRefunds: 2022_11_15
         case .automaticMethods: 2023_08_16
         case .asynchronousCapture, .marketingFeatures: 2024_04_10
@@ -44,6 +45,9 @@ public enum APIChange: CaseIterable, Sendable {
             "A session's line may have `amount`, `currency`, `name`, `description` and `images` "
                 + "in place of a price."
         case .sessionShipping: "A session has `shipping`, and a `shipping_rate` that is null."
+        case .pendingItems:
+            "A new invoice takes the customer's pending items by default, and is refused "
+                + "without any."
         case .latestCharge:
             "A payment intent has `charges`, a list of its latest charge. `expand` takes paths "
                 + "below `charges.data`."

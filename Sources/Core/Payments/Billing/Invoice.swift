@@ -192,6 +192,16 @@ public struct Invoice: Hashable, Sendable {
         }
     }
 
+    /// The status of its `invoice_payment`; nil without a payment.
+    public var paymentStatus: String? {
+        guard payment != nil else { return nil }
+        return switch status {
+        case .draft, .open, .uncollectible: "open"
+        case .paid(_, let isOutOfBand): isOutOfBand ? "canceled" : "paid"
+        case .void, .deleted: "canceled"
+        }
+    }
+
     /// Whether a payment may be confirmed for it.
     public var takesMoney: Bool {
         switch status {

@@ -1,7 +1,7 @@
 import Primitives
 
 extension MerchantRecord {
-    /// The text of a product or a price that conditions are compared with; nil without the field.
+    /// The text of a record that conditions are compared with; nil without the field.
     public func searchValue(_ field: SearchQuery.Field) -> String? {
         switch (field, self) {
         case (.created, _): "\(created.seconds)"
@@ -17,6 +17,12 @@ extension MerchantRecord {
         case (.product, .price(let price)): price.product.description
         case (.type, .price(let price)): price.type
         case (.status, .subscription(let subscription)): subscription.status.name
+        case (.amount, .invoice(let invoice)): "\(invoice.total)"
+        case (.currency, .invoice(let invoice)): invoice.currency.code
+        case (.customer, .invoice(let invoice)): invoice.customer.description
+        case (.number, .invoice(let invoice)): invoice.number
+        case (.status, .invoice(let invoice)): invoice.status.name
+        case (.subscription, .invoice(let invoice)): invoice.subscription?.description
         default: nil
         }
     }

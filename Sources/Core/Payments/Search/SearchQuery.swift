@@ -13,6 +13,8 @@ public struct SearchQuery: Hashable, Sendable {
         case text
         /// Of products and prices. From version 10 on.
         case active, lookupKey, product, shippable, type, url
+        /// Of invoices. From version 23 on.
+        case number, subscription
         case metadata(String)
 
         /// Whether `equal` looks for words, as the public API does in fields of type string.
@@ -235,7 +237,7 @@ extension SearchQuery.Field {
         .amount, .created, .currency, .customer, .status, .email, .name, .phone, .disputed,
         .refunded, .cardBrand, .lastFour, .expiryMonth, .expiryYear, .fingerprint, .postalCode,
         .receiptEmail, .description, .billingEmail, .text,
-        .active, .lookupKey, .product, .shippable, .type, .url,
+        .active, .lookupKey, .product, .shippable, .type, .url, .number, .subscription,
     ]
 }
 

@@ -5,8 +5,8 @@ import Primitives
 import Queries
 import StateStore
 
-/// Reads a report's balance transactions a page at a time, the oldest first. Rows are decoded and
-/// written on the reading thread.
+/// Reads a report's balance transactions or invoices a page at a time, the oldest first. Rows are
+/// decoded and written on the reading thread.
 struct ReportWalk: Sendable {
     private let replica: Replica<GatewayMachine>
     private let run: ReportRun
@@ -73,7 +73,22 @@ struct ReportWalk: Sendable {
         return await replica.list(query).first?.record.flatMap { Payout(record: $0) }
     }
 
+    private mutating func readInvoices() async -> Bool {
+        let (list, before) = (SearchList(AggregateKind(.invoice), of: run.owner), sheet)
+        let page = await replica.read(list, stretch, limit: Self.pageCount, isUpwards: true) {
+            objects, end in
+            var (sheet, invoices) = (before, [Invoice]())
+            for case (_, .billing(.invoice(let one))) in objects { invoices.append(one) }
+            sheet.add(invoices)
+            return (sheet, end)
+        }
+        guard let (written, end) = page else { return false }
+        (sheet, stretch) = (written, end..<stretch.upperBound)
+        return true
+    }
+
     private mutating func readPage() async -> Bool {
+        if run.terms.type.scope == .invoices { return await readInvoices() }
         var list = SearchList(.transaction, of: run.owner)
         if let terms = payout?.terms, let period = terms.period {
             let name = Purse.list(of: run.owner, terms.amount.currency, period: period)
@@ -115,13 +130,20 @@ struct ReportWalk: Sendable {
             guard showsCustomers, let id = item.payment?.terms.details.customer else { return nil }
             return .record(RecordID(.customer, id.stem), in: replica.group)
         }
+        let showsInvoices = run.terms.columns.contains {
+            $0.hasPrefix("invoice_") || $0 == "subscription_id"
+        }
+        let invoiceKeys: [AggregateKey?] = items.map { item in
+            guard showsInvoices, let id = item.payment?.terms.details.invoice else { return nil }
+            return .record(RecordID(.invoice, id.stem), in: replica.group)
+        }
         let before = sheet
-        return await replica.read(keys.compactMap { $0 }) { customers in
+        return await replica.read((keys + invoiceKeys).compactMap { $0 }) { found in
             var sheet = before
-            for (var item, key) in zip(items, keys) {
-                item.customer = key.flatMap { customers[$0]?.record }.flatMap {
-                    Customer(record: $0)
-                }
+            for (place, var item) in items.enumerated() {
+                item.customer = keys[place].flatMap { found[$0]?.record }.flatMap(Customer.init)
+                item.invoice = invoiceKeys[place].flatMap { found[$0]?.record }.flatMap(
+                    Invoice.init)
                 sheet.add(item)
             }
             return sheet

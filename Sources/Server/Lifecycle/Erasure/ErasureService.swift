@@ -114,7 +114,7 @@ package actor ErasureService: AnsweringService {
                     rowCount: erased.count + scope.files.count, links: findings.links.sorted(),
                     sharedFiles: shared.sorted().map { "\($0)" })
             }
-            guard let isDone = await commitErasure(of: rows, owner.merchant, unlessHeld: stems)
+            guard let isDone = await commitErasure(of: rows, owner, unlessHeld: stems)
             else { return nil }
             guard isDone else { return .held }
             erased.formUnion(rows)
@@ -152,16 +152,28 @@ package actor ErasureService: AnsweringService {
     /// back. Legal holds are placed in the lane of the settings. False when one has come, and nil
     /// when the term ends before.
     private func commitErasure(
-        of rows: [AggregateKey], _ id: MerchantID, unlessHeld stems: [IdentifierStem]
+        of rows: [AggregateKey], _ owner: MerchantMode, unlessHeld stems: [IdentifierStem]
     ) async -> Bool? {
-        for start in stride(from: 0, to: rows.count, by: Self.erasedCountMax) {
-            let keys = rows[start...].prefix(Self.erasedCountMax)
+        let id = owner.merchant
+        var rest = rows[...]
+        while case let keys = Self.nextEntry(from: &rest), !keys.isEmpty {
+            let customer = keys.first { $0.kind == .customer }
+                .flatMap { IdentifierStem($0.id) }.map { CustomerID(stem: $0) }
             let isDone: Bool? = await shard.lanes.holding {
-                await replica.lanes(ofRows: keys) + [.settings(id)]
+                var lanes = await replica.lanes(ofRows: keys) + [.settings(id)]
+                if let customer, let billing = shard.billing {
+                    lanes += await billing.lanes(ending: customer, of: owner)
+                }
+                return lanes
             } _: {
                 if await replica.isHeld(stems, of: id) { return false }
+                var facts: [ShardEvent] = []
+                // The next search erases the copies in the events of these facts.
+                if let customer, let billing = shard.billing {
+                    facts = await billing.facts(ending: customer, of: owner)
+                }
                 let names = keys.map { RowName($0) }
-                let facts = await shard.screener.forgetting(names) + [.erased(names)]
+                facts += await shard.screener.forgetting(names) + [.erased(names)]
                 return await shard.proposeCertainly(facts) ? true : nil
             }
             guard isDone == true else { return isDone }
@@ -170,5 +182,16 @@ package actor ErasureService: AnsweringService {
         // find those that have read it already.
         await shard.finishCommands(of: id)
         return true
+    }
+
+    /// At most one customer, as its entry also ends all its subscriptions.
+    private static func nextEntry(
+        from rows: inout ArraySlice<AggregateKey>
+    ) -> ArraySlice<AggregateKey> {
+        let most = rows.prefix(erasedCountMax)
+        let second = most.indices.filter { most[$0].kind == .customer }.dropFirst().first
+        let keys = most[..<(second ?? most.endIndex)]
+        rows = rows[keys.endIndex...]
+        return keys
     }
 }

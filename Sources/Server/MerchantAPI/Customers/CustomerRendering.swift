@@ -127,9 +127,9 @@ extension JSONWriter {
     }
 
     /// The recipient of goods; null without one.
-    mutating func shipping(_ shipping: BillingDetails?) {
-        guard let shipping else { return null("shipping") }
-        object("shipping") { writer in
+    mutating func shipping(_ shipping: BillingDetails?, named name: String = "shipping") {
+        guard let shipping else { return null(name) }
+        object(name) { writer in
             writer.contactAddress("address", shipping)
             writer.member("name", shipping.name)
             writer.member("phone", shipping.phone)

@@ -86,6 +86,9 @@ extension JSONWriter {
             if case .price(let price) = shown, [.planCreated, .planUpdated].contains(event.type) {
                 return price.writePlan(to: &self, .none)
             }
+            if event.type == .invoicePaymentPaid, case .invoice(let invoice) = shown {
+                return invoicePayment(of: invoice, .none)
+            }
             if event.type == .mandateUpdated, case .method(let method) = shown {
                 return mandate(of: method)
             }

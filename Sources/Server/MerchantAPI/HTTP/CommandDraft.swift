@@ -53,7 +53,7 @@ indirect enum CommandDraft: Sendable {
     var attemptsCharge: Bool {
         switch self {
         case .createPayment(_, _, let confirm, _): confirm
-        case .confirmPayment, .createCharge: true
+        case .confirmPayment, .createCharge, .object(.command(.billing(.payInvoice))): true
         case .object(.setUp(let action, _)): action.confirms
         case .object(.subscription(let draft)): draft.attemptsCharge
         default: false

@@ -79,6 +79,10 @@ extension MerchantService {
             if case .record(.price(let price)) = outcome, PlanRoutes.has(exchange.match?.route) {
                 presented = Answer(for: viewer) { price.writePlan(to: &$0, expansion) }
             }
+            if case .record(.invoice(let invoice)) = outcome {
+                presented = InvoiceRoutes.changedLine(
+                    of: invoice, at: exchange.match, expansion, for: viewer)
+            }
             var answer = presented ?? draft.answer(outcome, expansion, for: viewer)
             answer.replayOf = replayOf
             answer.outcome = outcome

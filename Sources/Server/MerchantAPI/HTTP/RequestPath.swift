@@ -52,6 +52,7 @@ package enum RequestPath {
         "subscriptions pause": "Pauses of a whole subscription (use pause_collection)",
         "customers tax_ids": "Tax ids",
         "invoices send": "Invoices that are sent (send_invoice)",
+        "invoices attach_payment": "Further payments of an invoice",
     ]
 
     static func unrecognized(_ request: APIRequest) -> APIError {

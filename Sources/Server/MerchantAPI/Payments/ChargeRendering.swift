@@ -103,7 +103,7 @@ extension JSONWriter {
         member(
             "failure_message", facts.decline?.reason.message(for: attempt.method.instrument.kind))
         fraudDetails(attempt, of: payment)
-        if version.precedes(.invoicePayments) { null("invoice") }
+        if version.precedes(.invoicePayments) { invoice(of: payment, expansion) }
         member("livemode", payment.isLive)
         metadata(terms.metadata)
         offline(attempt.presence.offline)

@@ -150,10 +150,10 @@ extension ObjectSchema {
             "balance_transaction": .balanceTransaction,
             "failure_balance_transaction": .balanceTransaction, "review": .review,
             "refunds": .list(.refund.nested(before: .unexpandedRefunds)), "outcome": .outcome,
-            "dispute": .dispute,
+            "dispute": .dispute, "invoice": .invoice.ifReadable,
         ],
         leaves: """
-            application application_fee billing_details fraud_details invoice level3 on_behalf_of
+            application application_fee billing_details fraud_details level3 on_behalf_of
             payment_method_details presentment_details radar_options shipping source source_transfer
             transfer transfer_data
             """)

@@ -30,7 +30,7 @@ extension JSONWriter {
         null("customer_account")
         member("description", payment.terms.description)
         null("excluded_payment_method_types")
-        if version.precedes(.invoicePayments) { null("invoice") }
+        if version.precedes(.invoicePayments) { invoice(of: payment, expansion) }
         lastPaymentError(payment)
         reference("latest_charge", charge.map(payment.chargeID), expansion["latest_charge"]) {
             writer, expansion in

@@ -109,9 +109,10 @@ extension ObjectSchema {
         members: [
             "latest_charge": .charge, "customer": .customer, "payment_method": .paymentMethod,
             "review": .review, "charges": .list(.charge.alwaysNested),
+            "invoice": .invoice.ifReadable,
         ],
         leaves: """
-            amount_details application automatic_payment_methods hooks invoice last_payment_error
+            amount_details application automatic_payment_methods hooks last_payment_error
             managed_payments next_action on_behalf_of payment_details
             payment_method_configuration_details payment_method_options payment_record
             presentment_details processing shipping source transfer_data

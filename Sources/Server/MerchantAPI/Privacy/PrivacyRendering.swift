@@ -135,6 +135,14 @@ struct ExportItem {
             case .object(let record?):
                 guard let object = record.apiObject, let id = object.shownID else { return }
                 writer.element(id, of: object.resource) { $0.record(record) }
+                if case .invoice(let invoice) = record, invoice.status != .deleted {
+                    let shown = ShownInvoice(invoice)
+                    for line in invoice.lines.dropFirst(shown.firstLines.count) {
+                        writer.element(shown.id(of: line), of: .invoices) {
+                            $0.line(line, of: shown, .none)
+                        }
+                    }
+                }
                 guard case .checkout(let session) = record else { return }
                 for place in session.terms.items.indices {
                     writer.element(session.lineID("li_", place), of: object.resource) {

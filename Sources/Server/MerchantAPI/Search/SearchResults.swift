@@ -56,6 +56,10 @@ enum SearchResults {
         try await records(.subscriptions, SubscriptionRoutes.resource, &call)
     }
 
+    static func invoices(_ call: inout APICall) async throws(APIError) -> Answer {
+        try await records(.invoices, InvoiceRoutes.resource, &call)
+    }
+
     private static func records(
         _ kind: SearchPage.Kind, _ resource: RecordResource, _ call: inout APICall
     ) async throws(APIError) -> Answer {

@@ -138,6 +138,13 @@ struct SearchText {
                 ("product", .product, false), ("type", .type, false),
             ]
         case .subscriptions: [("created", .created, true), ("status", .status, false)]
+        case .invoices:
+            [
+                ("created", .created, true), ("currency", .currency, false),
+                ("customer", .customer, false), ("number", .number, false),
+                ("status", .status, false), ("subscription", .subscription, false),
+                ("total", .amount, true),
+            ]
         case .payments:
             [
                 ("amount", .amount, true), ("created", .created, true),

@@ -44,12 +44,18 @@ struct Expansion: Sendable {
                 "You cannot expand more than \(pathCountMax) properties.", param: "expand")
         }
         for path in paths {
-            let names = path.split(separator: ".", omittingEmptySubsequences: false).map(
+            var names = path.split(separator: ".", omittingEmptySubsequences: false).map(
                 String.init)
             guard names.count <= depthMax else {
                 throw .invalid(
                     "You cannot expand more than \(depthMax) levels of a property. Property: "
                         + APIError.shown(path), param: "expand")
+            }
+            if root.resources(along: names[...], in: viewer.version)?.allSatisfy(viewer.sees)
+                != true,
+                !names.contains("")
+            {
+                names = Array(root.requiredPart(of: names[...]))
             }
             guard let resources = root.resources(along: names[...], in: viewer.version),
                 !names.contains("charges") || viewer.version.precedes(.latestCharge)

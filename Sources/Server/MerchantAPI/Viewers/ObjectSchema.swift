@@ -14,6 +14,7 @@ struct ObjectSchema: Sendable {
     private let leaves: [Substring]
     /// In versions before this change it is always nested, and needs no permission of its own.
     private var nestedBefore: APIChange?
+    private var isOptional = false
 
     /// - Parameters:
     ///   - members: Those that this gateway can show whole, or that have such members.
@@ -57,6 +58,21 @@ struct ObjectSchema: Sendable {
         var part = self
         part.resources = []
         return part
+    }
+
+    /// For a member that was once a leaf: a path through it that the viewer may not read, or that
+    /// cannot be expanded, is not refused. The member then stays a reference.
+    var ifReadable: Self {
+        var part = self
+        part.isOptional = true
+        return part
+    }
+
+    /// The part of a path before its first member that is only expanded `ifReadable`.
+    func requiredPart(of names: ArraySlice<String>) -> ArraySlice<String> {
+        guard let name = names.first, let member = members()[name] else { return names }
+        return names.prefix(
+            member.isOptional ? 0 : 1 + member.requiredPart(of: names.dropFirst()).count)
     }
 
     func nested(before change: APIChange) -> Self {

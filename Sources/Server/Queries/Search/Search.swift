@@ -68,6 +68,7 @@ extension SearchPage {
             query.matches(payment, hasText: hasText) ? [SearchMatch(object: object)] : []
         case (.customers, .customer(let customer)) where number > 0:
             query.matches(customer) ? [SearchMatch(object: object)] : []
+        case (_, .billing(.invoice(let invoice))) where invoice.tentative != nil: []
         case (_, .catalog(let record)) where number > 0,
             (_, .billing(let record)) where number > 0:
             query.matches(record) ? [SearchMatch(object: object)] : []
@@ -87,7 +88,8 @@ extension SearchPage {
         return switch kind {
         case .payments: .payments(parts.map(\.payment), hasMore: hasMore)
         case .charges: .parts(parts, hasMore: hasMore)
-        case .customers, .products, .prices, .subscriptions: .objects(records, hasMore: hasMore)
+        case .customers, .products, .prices, .subscriptions, .invoices:
+            .objects(records, hasMore: hasMore)
         }
     }
 }

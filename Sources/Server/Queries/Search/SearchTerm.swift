@@ -74,7 +74,7 @@ package struct SearchTerm: Hashable, Sendable {
                     + all(record.metadata) { record.searchValue($0) }
             case .billing(let record):
                 record.billingFilters.map { SearchTerm($0) }
-                    + all(record.kind == .subscription ? record.metadata : []) {
+                    + all([.subscription, .invoice].contains(record.kind) ? record.metadata : []) {
                         record.searchValue($0)
                     }
             case .transaction(let transaction): transaction.filters.map { SearchTerm($0) }

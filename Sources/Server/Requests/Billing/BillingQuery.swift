@@ -20,6 +20,7 @@ public struct BillingFilter: Hashable, Sendable {
         case inclusive, testClock
         /// Their values are the first and the last second of a range.
         case periodStart, periodEnd
+        case held, paymentStatus
     }
 
     public let field: Field

@@ -9,7 +9,7 @@ public struct SearchPage: Hashable, Sendable {
         /// From version 10 of the cluster on.
         case products, prices
         /// From version 23 on.
-        case subscriptions
+        case subscriptions, invoices
 
         /// Nil for payments and their charges.
         public var recordKind: RecordKind? {
@@ -19,6 +19,7 @@ public struct SearchPage: Hashable, Sendable {
             case .products: .product
             case .prices: .price
             case .subscriptions: .subscription
+            case .invoices: .invoice
             }
         }
     }
