@@ -67,7 +67,7 @@ help: ## List the targets.
 
 # Programs that sell by Stripe, each with the SDK that it asks for.
 FIRST_SHOP := $(SUNNY_VENV)/shops/djstripe/installed.txt
-LONG_SHOPS := $(foreach shop,pretix tryton,$(SUNNY_VENV)/shops/$(shop)/installed.txt)
+LONG_SHOPS := $(foreach shop,billing_e2e pretix tryton,$(SUNNY_VENV)/shops/$(shop)/installed.txt)
 
 # The part of `setup` that `make test` needs.
 PYTHON := $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe

@@ -1,11 +1,13 @@
 """A Django site with dj-stripe: `sell`, or only `sync`. Prints its tables' counts by status.
 
 With `serve` it takes commands instead: it saves a member's card by Checkout, and charges it later.
+With `subscribe` it prints a subscription's status and invoices after each step of its life.
 """
 
 import json
 import os
 import sys
+import time
 import uuid
 from collections import Counter
 from decimal import Decimal
@@ -72,7 +74,7 @@ def new_customer():
 
 def receive(server):
     """Serves until every event has come, with a valid signature, and was processed."""
-    count = len(stripe.Event.list(limit=100))
+    count = len(list(stripe.Event.list(limit=100).auto_paging_iter()))
     while model("Event").objects.count() < count:
         server.handle_request()
         for failed in model("WebhookEventTrigger").objects.filter(processed=False):
@@ -100,6 +102,52 @@ def sell():
     assert (product.name, product.prices.get().stripe_data["unit_amount"]) == ("Blue mug", 1200)
     charge = model("Charge").objects.get(id=paid.latest_charge)
     assert charge.stripe_data["amount_refunded"] == 1200
+
+
+def advance(clock, to):
+    clock.advance(frozen_time=to)
+    while clock.refresh().status != "ready":
+        time.sleep(0.05)
+
+
+def follow_subscription():
+    """Only webhooks change the tables between its creation and its cancellation."""
+    server = listen()
+    clock = stripe.test_helpers.TestClock.create(frozen_time=int(time.time()))
+    customer = model("Customer").sync_from_stripe_data(stripe.Customer.create(test_clock=clock.id))
+    customer.add_payment_method("pm_card_visa")
+    price = stripe.Price.create(
+        currency="usd",
+        unit_amount=1500,
+        recurring={"interval": "month"},
+        product_data={"name": "Club"},
+    )
+    coupon = stripe.Coupon.create(percent_off=10, duration="forever")
+    subscription = customer.subscribe(
+        price=price.id, trial_period_days=7, discounts=[{"coupon": coupon.id}]
+    )
+    steps = []
+
+    def note():
+        receive(server)
+        subscription.refresh_from_db()
+        invoices = subscription.invoices.order_by("created")
+        steps.append([subscription.status, [[it.status, it.stripe_data["total"]] for it in invoices]])
+
+    def renew():
+        # A renewal's invoice is charged an hour after the period has begun.
+        advance(clock, subscription.items.get().stripe_data["current_period_end"] + 7200)
+        note()
+
+    note()
+    renew()
+    renew()
+    customer.add_payment_method("pm_card_chargeCustomerFail")
+    renew()
+    subscription.cancel(at_period_end=False)
+    note()
+    sync("Coupon", "Subscription", "SubscriptionItem", "Invoice", "InvoiceItem", "TaxRate")
+    return steps
 
 
 def serve():
@@ -135,11 +183,11 @@ def serve():
     front.serve(application, ask_for_card, cards, charge, tables, sync)
 
 
-def sync():
+def sync(*further):
     """dj-stripe reports what it cannot read, and goes on."""
     with open("sync.log", "w") as log, open("errors.log", "w+") as errors:
         names = ["Customer", "PaymentMethod", "SetupIntent", "Product", "Price", *WITH_STATUS]
-        call_command("djstripe_sync_models", *names, stdout=log, stderr=errors)
+        call_command("djstripe_sync_models", *names, *further, stdout=log, stderr=errors)
         errors.seek(0)
         assert not (text := errors.read()), text[:2000]
 
@@ -147,6 +195,9 @@ def sync():
 model("APIKey").objects.get_or_create_by_api_key(stripe.api_key)
 if sys.argv[1] == "serve":
     serve()
+    sys.exit()
+if sys.argv[1] == "subscribe":
+    print(json.dumps(follow_subscription()))
     sys.exit()
 if sys.argv[1] == "sell":
     sell()
