@@ -83,7 +83,7 @@ def test_curl_users_may_send_the_key_as_a_user_name(demo: Demo) -> None:
         ("GET", "/v1"),
         ("GET", "/v2/payment_intents"),
         ("GET", "/v1/payment_intent"),
-        ("GET", "/v1/subscriptions"),
+        ("GET", "/v1/subscription_schedules"),
         ("GET", "/v1//payment_intents"),
         ("GET", "/v1/payment_intents/pi_x/confirm"),
         ("POST", "/v1/payment_intents/pi_x/nonsense"),

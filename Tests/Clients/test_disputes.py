@@ -230,7 +230,7 @@ def test_the_card_with_a_wrong_postal_code_says_so(shop):
 @pytest.mark.parametrize(
     ("path", "name"),
     [
-        ("subscriptions", "Subscriptions"),
+        ("subscription_schedules", "Subscription schedules"),
         ("invoices", "Invoices"),
         ("transfers", "Connect"),
     ],

@@ -94,6 +94,7 @@ KINDS = {
     "refunds": "refund",
     "report_runs": "reporting.report_run reporting.report_type",
     "setup_intents": "setup_intent",
+    "subscriptions": "subscription subscription_item",
     "tokens": "token card",
     "webhook_endpoints": "webhook_endpoint",
 }
@@ -101,6 +102,9 @@ ALWAYS_NESTED = {
     ("event", "data"),
     ("dispute", "balance_transactions"),
     ("item", "price"),
+    ("subscription", "plan"),
+    ("subscription_item", "plan"),
+    ("subscription_item", "price"),
     ("reporting.report_run", "result"),
 }
 # Members that are absent until they are expanded.
@@ -167,6 +171,10 @@ class Shop(Merchant):
             f"privacy/{kind}": Privacy(self).create(kind, customers=objects.customer)["id"]
             for kind in ("redaction_jobs", "exports")
         }
+        monthly = {"currency": "usd", "unit_amount": 900, "recurring": {"interval": "month"}}
+        member = v1.customers.create({"source": "tok_visa"}).id
+        club = {"price": v1.prices.create({**monthly, "product": objects.product}).id}
+        subscription = v1.subscriptions.create({"customer": member, "items": [club]})
         device = Device(self.demo.base, self.key)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
@@ -188,6 +196,8 @@ class Shop(Merchant):
             "tokens": v1.tokens.create({"card": cards.card()}).id,
             "setup_intents": v1.setup_intents.create().id,
             "mandates": debit.mandate,
+            "subscriptions": subscription.id,
+            "subscription_items": subscription["items"].data[0].id,
             "checkout/sessions": session,
             "payment_pages": session,
             "products": objects.product,

@@ -331,6 +331,7 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     use_setups(call)
     use_money(call)
     use_catalog(call)
+    use_subscriptions(call)
     use_checkout(call)
     use_radar(call)
     use_browser(call)
@@ -366,6 +367,33 @@ def use_older_addresses(call: Caller) -> None:
     shown = call(f"GET {of_charge}/dispute", disputed)
     assert (shown["id"], shown["metadata"]) == (dispute["id"], {"case": "14"})
     assert call(f"POST {of_charge}/dispute/close", disputed)["status"] == "lost"
+
+
+def use_subscriptions(call: Caller) -> None:
+    monthly = {"currency": "usd", "unit_amount": 900, "recurring": {"interval": "month"}}
+    price = call("POST /v1/prices", **monthly, product_data={"name": "Club"})
+    coupon = call("POST /v1/coupons", percent_off=10, duration="forever")["id"]
+    customer = call("POST /v1/customers", source="tok_visa", coupon=coupon)["id"]
+    call("GET /v1/customers/{id}/discount", customer)
+    call("DELETE /v1/customers/{id}/discount", customer)
+    items, one = [{"price": price["id"]}], "/v1/subscriptions/{id}"
+    terms = {"items": items, "discounts": [{"coupon": coupon}], "expand": ["latest_invoice"]}
+    made = call("POST /v1/subscriptions", customer=customer, **terms)["id"]
+    call(f"GET {one}", made, expand=["customer.subscriptions", "discounts"])
+    call(f"POST {one}", made, pause_collection={"behavior": "void"})
+    call(f"POST {one}/resume", made, status=400)
+    call(f"DELETE {one}/discount", made)
+    call("GET /v1/subscriptions")
+    call("GET /v1/subscriptions/search", query="status:'active'")
+    inline = {**monthly, "product": price["product"]}
+    item = call("POST /v1/subscription_items", subscription=made, price_data=inline)["id"]
+    call("GET /v1/subscription_items", subscription=made)
+    for method in ("GET", "POST", "DELETE"):
+        call(f"{method} /v1/subscription_items/{{id}}", item)
+    call(f"DELETE {one}", made)
+    older = call("POST /v1/customers/{id}/subscriptions", customer, items=items)["id"]
+    for method in ("GET", "POST", "DELETE"):
+        call(f"{method} /v1/customers/{{id}}/subscriptions/{{part}}", customer, older)
 
 
 def use_charges(call: Caller) -> None:

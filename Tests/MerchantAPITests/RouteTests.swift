@@ -57,6 +57,8 @@ struct RouteTests {
         GET /v1/customers/:id/payment_methods/:part           customers            read      1
         GET /v1/customers/:id/sources                         customers            read      1
         GET /v1/customers/:id/subscriptions                   customers            read      1
+        GET /v1/customers/:id/discount                        customers            read      23
+        DELETE /v1/customers/:id/discount                     customers            customers 23
         GET /v1/customers/:id/tax_ids                         customers            read      1
         POST /v1/customer_sessions                            customers            develop   10
         GET /v1/publishable_keys                              account              develop   10
@@ -82,6 +84,19 @@ struct RouteTests {
         GET /v1/prices/search                                 prices               read      10
         GET /v1/prices/:id                                    prices               read      10
         POST /v1/prices/:id                                   prices               develop   10
+        POST /v1/subscriptions                                subscriptions        customers 23
+        GET /v1/subscriptions                                 subscriptions        read      23
+        GET /v1/subscriptions/search                          subscriptions        read      23
+        GET /v1/subscriptions/:id                             subscriptions        read      23
+        POST /v1/subscriptions/:id                            subscriptions        customers 23
+        DELETE /v1/subscriptions/:id                          subscriptions        customers 23
+        POST /v1/subscriptions/:id/resume                     subscriptions        customers 23
+        DELETE /v1/subscriptions/:id/discount                 subscriptions        customers 23
+        POST /v1/subscription_items                           subscriptions        customers 23
+        GET /v1/subscription_items                            subscriptions        read      23
+        GET /v1/subscription_items/:id                        subscriptions        read      23
+        POST /v1/subscription_items/:id                       subscriptions        customers 23
+        DELETE /v1/subscription_items/:id                     subscriptions        customers 23
         GET /v1/events                                        events               read      1
         GET /v1/events/:id                                    events               read      1
         POST /v1/events/:id/retry                             events               develop   1
@@ -170,6 +185,10 @@ struct RouteTests {
         POST /v1/charges/:id/dispute/close                    disputes             disputes  5
         GET /v1/customers/:id/cards                           customers            read      1
         GET /v1/customers/:id/bank_accounts                   customers            read      1
+        POST /v1/customers/:id/subscriptions                  subscriptions        customers 23
+        GET /v1/customers/:id/subscriptions/:part             subscriptions        read      23
+        POST /v1/customers/:id/subscriptions/:part            subscriptions        customers 23
+        DELETE /v1/customers/:id/subscriptions/:part          subscriptions        customers 23
         POST /v1/account                                      account              develop   10
         GET /v1/account/external_accounts                     account              read      1
         GET /v1/accounts/:id/bank_accounts/:part              account              read      5

@@ -20,6 +20,7 @@ DECLARATIONS = ROOT / "Sources/Server/MerchantAPI/Fates"
 
 # Addresses that the SDK's services lack, and the route whose parameters each takes.
 SAME_AS = {
+    "GET /v1/customers/:id/discount": "GET /v1/customers/:id",
     "GET /v1/charges/:id/refunds": "GET /v1/refunds",
     "POST /v1/charges/:id/refunds": "POST /v1/refunds",
     "GET /v1/customers/:id/subscriptions": "GET /v1/customers/:id/tax_ids",

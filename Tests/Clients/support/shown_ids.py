@@ -35,12 +35,14 @@ COLLECTIONS = {
     "rsli": "radar/value_list_items",
     "rule": "radar/rules",
     "seti": "setup_intents",
+    "si": "subscription_items",
+    "sub": "subscriptions",
     "tok": "tokens",
     "txn": "balance_transactions",
     "we": "webhook_endpoints",
 }
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.
-WITHOUT_ADDRESS = {"li", "pexi", "pk", "prjve", "req", "whsec"}
+WITHOUT_ADDRESS = {"di", "li", "pexi", "pk", "prjve", "req", "whsec"}
 ID = re.compile(r"([a-z]+)_(?:test_)?[0-9A-Za-z]{14,}")
 
 

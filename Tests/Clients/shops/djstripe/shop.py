@@ -132,7 +132,9 @@ def follow_subscription():
         receive(server)
         subscription.refresh_from_db()
         invoices = subscription.invoices.order_by("created")
-        steps.append([subscription.status, [[it.status, it.stripe_data["total"]] for it in invoices]])
+        steps.append(
+            [subscription.status, [[it.status, it.stripe_data["total"]] for it in invoices]]
+        )
 
     def renew():
         # A renewal's invoice is charged an hour after the period has begun.
