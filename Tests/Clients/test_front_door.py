@@ -41,6 +41,7 @@ PARAMETERS = {
     "POST /v1/payment_intents/:id/increment_authorization": "amount=99000",
     "POST /v1/payment_methods/:id/attach": "customer={own_customer}",
     "POST /v1/events/:id/retry": "webhook_endpoint={webhook_endpoints}",
+    "POST /v1/customers/:id/subscriptions": "plan={prices}",
     "POST /firewall/rules/:id": "enforced=true",
     "POST /members/:id": "role=viewer",
 }
@@ -54,6 +55,8 @@ IDS_IN_FORMS = [
     "POST /v1/refunds?charge={charges}",
     "POST /v1/radar/value_list_items?value=ada&value_list={radar/value_lists}",
     "POST /v1/setup_intents?customer={customers}",
+    "POST /v1/subscriptions?customer={own_customer}&plan={prices}",
+    "POST /v1/subscription_items?subscription={subscriptions}&price={prices}",
     "POST /v1/prices?currency=usd&unit_amount=900&product={products}",
     "POST /v1/payment_links?line_items[0][quantity]=1&line_items[0][price]={prices}",
 ]
@@ -66,6 +69,7 @@ MORE_ANSWERS = [
     "POST /v1/customer_sessions?customer={customers}&components[payment_element][enabled]=true"
     + "&components[payment_element][features][payment_method_redisplay]=enabled",
     "GET /v1/payment_methods?customer={customers}",
+    "GET /v1/subscription_items?subscription={subscriptions}",
     "GET /v1/payment_intents/search?query=amount>1",
     "GET /v1/charges/search?query=amount>1",
     "GET /v1/events?limit=100",
@@ -361,7 +365,7 @@ def test_no_credential_of_a_stranger_finds_or_changes_an_object(world: World) ->
 
 def test_a_token_stays_within_its_scope_and_its_mode(world: World) -> None:
     victim, scope = world.victim, "customers:read"
-    allowed = {it for it in world.api if re.match("GET /v1/customers(?!.*payment_methods)", it)}
+    allowed = {it for it in world.api if re.match("GET /v1/customers(?!.*(_methods|/:part))", it)}
     for credential in [
         bearer(victim.new_key("--access", scope)),
         bearer(victim.app.tokens(scope=scope)["access_token"]),

@@ -135,6 +135,11 @@ class Shop:
             self.kept[collection] = self.new(f"POST /v1/{collection}/:id")
         return self.kept[collection]
 
+    def monthly(self, group: str) -> Form:
+        """The terms of a new recurring price."""
+        terms = {"recurring[interval]": "month", "product": self.any("GET /v1/products/:id")}
+        return within(group, PRICE | terms)
+
     def least(self, route: str) -> Form:
         """The parameters that a route needs, and the groups that ignored members stand in."""
         method, _, address = route.partition(" /v1/")
@@ -144,6 +149,7 @@ class Shop:
             return {
                 "payment_methods": lambda: {"customer": self.any("GET /v1/customers/:id")},
                 "radar/value_list_items": lambda: {"value_list": self.any(LIST)},
+                "subscription_items": lambda: {"subscription": self.any(SUBSCRIPTION)},
             }.get(address, dict)()
         now = int(time.time())
         needs: dict[str, Callable[[], Form]] = {
@@ -177,6 +183,15 @@ class Shop:
                 parameters[interval_end]={now - 100_000}"""
             ),
             "setup_intents/:id/confirm": lambda: NEW_CARD,
+            "subscription_items": lambda: (
+                self.monthly("price_data") | {"subscription": self.new(SUBSCRIPTION)}
+            ),
+            "subscription_items/:id": lambda: self.monthly("price_data"),
+            "subscriptions": lambda: (
+                self.monthly("items[0][price_data]")
+                | {"customer": self.made("customers", {"source": "tok_visa"})["id"]}
+            ),
+            "subscriptions/:id": lambda: self.monthly("items[0][price_data]"),
             "tokens": lambda: CARD,
             "webhook_endpoints": lambda: form(
                 "url=http://127.0.0.1:9/ enabled_events[0]=payout.paid"
@@ -186,6 +201,7 @@ class Shop:
 
 
 LIST = "GET /v1/radar/value_lists/:id"
+SUBSCRIPTION = "GET /v1/subscriptions/:id"
 STEM = "0a0BBBBBBBBBBBBBB"
 # Ids of the right form, for objects that take long to come about.
 UNMADE = {
@@ -210,6 +226,8 @@ def company(route: str, sent: str) -> Form:
         found |= {"confirm": "true"}
     if sent.startswith("automatic_payment_methods["):
         found |= {"automatic_payment_methods[enabled]": "true"}
+    if sent.startswith("add_invoice_items["):
+        found |= within("add_invoice_items[0][price_data]", PRICE)
     if sent.startswith(ACCEPTANCE):
         found |= within(ACCEPTANCE, form("type=online online[ip_address]=192.0.2.1"))
     if sent.startswith(PROOF):
@@ -367,9 +385,12 @@ PASSING = {
     "authorization_code",
     "available_on",
     "balance_transaction",
+    "billing_cycle_anchor",
     "capture_before",
     "client_secret",
     "created",
+    "current_period_end",
+    "current_period_start",
     "due_by",
     "expires_at",
     "invoice_prefix",
@@ -377,7 +398,9 @@ PASSING = {
     "receipt_url",
     "reference",
     "risk_score",
+    "start_date",
     "updated",
+    "updated_at",
     "url",
 }
 

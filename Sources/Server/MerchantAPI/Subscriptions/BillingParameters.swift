@@ -101,8 +101,9 @@ extension Parameters {
         for one in try elementNames(name, countMax: Self.invoiceFieldCountMax) {
             let (key, value) = ("\(one)[name]", "\(one)[value]")
             // The bounds of the public API.
-            guard let label = try text(key, characterCountMax: 40) else { throw .missing(key) }
-            guard let text = try text(value, characterCountMax: 140) else { throw .missing(value) }
+            let label = try text(key, characterCountMax: 40)
+            let text = try text(value, characterCountMax: 140)
+            guard let label, let text else { throw .missing(label == nil ? key : value) }
             fields.append(MetadataEntry(key: label, value: text))
         }
         return fields.isEmpty && !has(name) ? nil : fields
