@@ -153,8 +153,8 @@ inline forget() {
         charges[p] = charges[p] - (wire[p] == approved); fail(p) } \
     :: d_step { isLost(p) -> isAdopted[p] = true }
 
-/* The steps that may never come. The payer gets the page of an invoice that the original has
- * charged no second time. */
+/* The steps that may never come. A payer or a merchant who acts on an invoice that the original
+ * has charged is outside the promises. */
 #define CHANCES(p) \
     :: d_step { takesAttempt(p) && !isWindowOpen && !isAdopted[p] -> attempt(p) } \
     :: d_step { log.invoice[p] == open && voids(p) && !isRestored -> \
@@ -220,10 +220,8 @@ active proctype cluster() {
     :: d_step { isWindowOpen && !isLost(0) && !isLost(1) -> isWindowOpen = false }
     :: log.begun == PERIODS && isDone(0) && isDone(1) && !isWindowOpen && plan == NONE -> break
     od;
-    d_step {
-        for (i : 0 .. PERIODS - 1) {
-            promise(chargedVoid, log.invoice[i] != void || charges[i] == 0);
-            promise(leftOpen, (log.invoice[i] == paid) == (charges[i] == 1))
-        }
+    for (i : 0 .. PERIODS - 1) {
+        promise(chargedVoid, log.invoice[i] != void || charges[i] == 0);
+        promise(leftOpen, (log.invoice[i] == paid) == (charges[i] == 1))
     }
 }

@@ -48,7 +48,8 @@ struct AdyenPayment {
             "shopperReference": JSONValue(operation.storedCard?.customer),
         ]
         // A token knows its first payment.
-        let first = operation.storedCard == nil ? presence.credential?.networkTransactionID : nil
+        let namesFirst = operation.storedCard == nil && (isByMerchant || !isRecurring)
+        let first = namesFirst ? presence.credential?.networkTransactionID : nil
         let method: JSONValue = ["networkPaymentReference": JSONValue(first)]
         return AdyenCall.payments.post(
             "/payments", members, key: operation.idempotencyKey(),
@@ -82,7 +83,7 @@ struct AdyenPayment {
         let storage: JSONValue = [
             "shopperReference": .string(operation.newCustomerName),
             "storePaymentMethodMode": "enabled",
-            "recurringProcessingModel": "UnscheduledCardOnFile",
+            "recurringProcessingModel": isRecurring ? "Subscription" : "UnscheduledCardOnFile",
         ]
         let members: JSONValue = [
             "amount": operation.adyenAmount, "reference": "\(operation.reference)",
@@ -180,8 +181,12 @@ struct AdyenPayment {
 
     private var isByMerchant: Bool { presence.isMerchantInitiated }
 
+    private var isRecurring: Bool { presence.credential?.isRecurring == true }
+
+    /// Adyen takes a subscription's `ContAuth` as the merchant's, and would ask no cardholder.
     private var interaction: JSONValue {
-        presence.isMailOrder ? "Moto" : isOnFile ? "ContAuth" : "Ecommerce"
+        if presence.isMailOrder { return "Moto" }
+        return (isRecurring ? isByMerchant : isOnFile) ? "ContAuth" : "Ecommerce"
     }
 
     private var isOnFile: Bool {
@@ -190,6 +195,7 @@ struct AdyenPayment {
     }
 
     private var processingModel: JSONValue {
+        if isRecurring { return "Subscription" }
         if isByMerchant { return "UnscheduledCardOnFile" }
         return operation.storesCard || isOnFile || presence.credential != nil ? "CardOnFile" : .null
     }

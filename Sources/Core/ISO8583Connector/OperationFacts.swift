@@ -85,6 +85,7 @@ final class OperationFacts: FactSource {
                 operation.presence.credential.map {
                     $0.initiator == .merchant ? "merchant" : "cardholder"
                 })
+        case .recurring: text(placeInSeries)
         case .networkTransactionID: text(networkTransactionID)
         case .originalType: text(originalType?.description)
         case .originalSTAN: digits(original.stan, count: 6)
@@ -120,6 +121,13 @@ final class OperationFacts: FactSource {
 
     private var remainingAmount: Int64 {
         if case .release(let captured) = operation.kind { captured } else { 0 }
+    }
+
+    private var placeInSeries: String? {
+        guard let credential = operation.presence.credential, credential.isRecurring else {
+            return nil
+        }
+        return credential.initiator == .merchant ? "later" : "first"
     }
 
     /// That of the approval; for a first request, that with which the card was stored.

@@ -161,7 +161,7 @@ struct StripeCalls {
         let form: Form = [
             ("expand[]", "latest_charge"), ("return_url", wayBack),
             ("error_on_requires_action", wayBack == nil ? "true" : nil),
-            ("off_session", isOffSession ? "true" : nil),
+            ("off_session", isOffSession ? (isRecurring ? "recurring" : "true") : nil),
             ("\(Self.options)[\(Self.exemptionParameter)][network_transaction_id]", firstPayment),
         ]
         return (form + authentication + card.form, card.gaps)
@@ -238,6 +238,7 @@ struct StripeCalls {
     }
 
     private var isOffSession: Bool { operation.presence.isMerchantInitiated }
+    private var isRecurring: Bool { operation.presence.credential?.isRecurring == true }
 
     /// Stripe puts the account's name first, which at a merchant's own account is the merchant's.
     private var statementSuffix: String? { statement(droppingName: operation.account != nil) }

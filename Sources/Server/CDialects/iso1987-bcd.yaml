@@ -83,6 +83,7 @@ messages:
       48.EC: $eci
       48.IN: { by: initiator, cardholder: C, merchant: M }
       48.NT: $network_transaction_id
+      48.RC: { by: recurring, first: F, later: R }
   sale: { like: authorize, type: "0200" }
   verify:
     like: authorize

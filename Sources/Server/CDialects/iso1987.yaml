@@ -57,7 +57,7 @@ fields:
   # The standard leaves private fields to the parties: these subfields are examples.
   127:
     format: b......999999
-    bitmapped: { 2: n..4, 3: n2, 4: b20, 5: ans..36, 6: an1, 7: an..15 }
+    bitmapped: { 2: n..4, 3: n2, 4: b20, 5: ans..36, 6: an1, 7: an..15, 8: an1 }
   128: b8 # MAC
 
 messages:
@@ -90,6 +90,7 @@ messages:
       127.5: $directory_id
       127.6: { by: initiator, cardholder: C, merchant: M }
       127.7: $network_transaction_id
+      127.8: { by: recurring, first: F, later: R }
   sale: { like: authorize, type: "0200" }
   verify:
     like: authorize

@@ -73,6 +73,7 @@ messages:
       48.004: $directory_id
       48.005: { by: initiator, cardholder: C, merchant: M }
       48.006: $network_transaction_id
+      48.007: { by: recurring, first: F, later: R }
   sale:
     like: authorize
     type: 1200

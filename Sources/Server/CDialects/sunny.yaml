@@ -99,6 +99,7 @@ messages:
       46.43: $cryptogram
       46.44: $directory_id
       46.47: { by: initiator, cardholder: C, merchant: M }
+      46.48: { by: recurring, first: F, later: R }
       46.63: $network_transaction_id
       48.92: $cvc
   sale: { like: authorize, type: "0200" }

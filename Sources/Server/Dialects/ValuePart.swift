@@ -200,7 +200,7 @@ extension Fact {
         case .cryptogram: digits(27) + "="
         case .cryptogramHex: digits(39) + "F"
         case .directoryID: digits(35) + "-"
-        case .brand, .initiator, .exemption, .reversalReason:
+        case .brand, .initiator, .recurring, .exemption, .reversalReason:
             words?.max { $0.count < $1.count } ?? ""
         }
     }
@@ -216,6 +216,7 @@ extension Fact {
         case .brand: CardBrand.allCases.map(\.name)
         case .exemption: Exemption.allCases.map(\.name)
         case .initiator: ["cardholder", "merchant"]
+        case .recurring: ["first", "later"]
         case .reversalReason: ["timeout", "cancel"]
         default: nil
         }

@@ -198,13 +198,13 @@ extension Payment {
             || old.statusName == .requiresPaymentMethod
     }
 
-    /// The break of an adopted charge that a record's timer counts as its own. No counterpart tells
-    /// whether the timer or a request has made it.
-    public func claimBreak(at now: Timestamp) -> ClearingBreak {
+    /// The break of an adopted charge that an invoice counts as its own. A host does not tell
+    /// whose it was.
+    public func claimBreak(by invoice: InvoiceID, at now: Timestamp) -> ClearingBreak {
         ClearingBreak(
             id: "\(id):claimed", kind: .unproven, source: attempts.last?.trace.link ?? "",
             subject: "\(id)",
-            detail: "it counts as the payment of a record that was due before the restore: "
+            detail: "it counts as the payment of \(invoice), which the restore has lost: "
                 + "ask the shop whether it was another purchase", since: now)
     }
 

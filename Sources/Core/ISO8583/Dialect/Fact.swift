@@ -42,6 +42,7 @@ public enum Fact: String, Hashable, Sendable, CaseIterable {
     case cryptogramHex = "cryptogram_hex"
     case directoryID = "directory_id"
     case initiator
+    case recurring
     case exemption
     case networkTransactionID = "network_transaction_id"
 

@@ -66,13 +66,22 @@ extension Approval: BinaryCodable {
 }
 
 extension StoredCredential: BinaryCodable {
+    private static let recurringFlag: UInt8 = 2
+
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(initiator.rawValue, networkTransactionID)
+        let flag = isRecurring ? Self.recurringFlag : 0
+        writer.fields(initiator.rawValue | flag, networkTransactionID)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        initiator = try reader.readEnum()
-        networkTransactionID = try reader.field()
+        let start = reader.offset
+        let first = try reader.readByte()
+        guard let initiator = Initiator(rawValue: first & ~Self.recurringFlag) else {
+            throw .invalid(what: "initiator", offset: start)
+        }
+        self.init(
+            initiator: initiator, networkTransactionID: try reader.field(),
+            isRecurring: first & Self.recurringFlag != 0)
     }
 }
 

@@ -76,9 +76,13 @@ public struct StoredCredential: Hashable, Sendable {
     public let initiator: Initiator
     /// The network's id of the transaction with which the card was stored, up to 15 characters.
     public let networkTransactionID: String?
+    /// Whether the payment is one of a series at fixed intervals. The cardholder initiates only its
+    /// first. From version 23 of the cluster on.
+    public let isRecurring: Bool
 
-    public init(initiator: Initiator, networkTransactionID: String?) {
+    public init(initiator: Initiator, networkTransactionID: String?, isRecurring: Bool = false) {
         self.initiator = initiator
+        self.isRecurring = isRecurring
         self.networkTransactionID = networkTransactionID
     }
 }
@@ -99,7 +103,7 @@ public struct Redirect: Hashable, Sendable {
 /// The circumstances of a payment's confirmation.
 public struct ConfirmationContext: Hashable, Sendable {
     /// The cardholder is absent, and cannot authenticate.
-    public let isOffSession: Bool
+    public private(set) var isOffSession: Bool
     /// The caller cannot handle a required action, and wants a decline instead.
     public private(set) var declinesOnAction: Bool
     /// The merchant took the card by mail or telephone. From version 16 of the cluster on.
@@ -163,6 +167,18 @@ public struct ConfirmationContext: Hashable, Sendable {
     package func withChallenge(_ redirect: Redirect) -> ConfirmationContext {
         var copy = self
         (copy.declinesOnAction, copy.redirect) = (false, redirect)
+        return copy
+    }
+
+    /// The same once the absent cardholder has come to answer a challenge.
+    var withCardholder: ConfirmationContext {
+        var copy = self
+        copy.isOffSession = false
+        copy.credential = credential.map {
+            StoredCredential(
+                initiator: .cardholder, networkTransactionID: $0.networkTransactionID,
+                isRecurring: $0.isRecurring)
+        }
         return copy
     }
 

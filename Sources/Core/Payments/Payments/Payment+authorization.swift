@@ -39,6 +39,12 @@ extension Payment {
         return start(method, presence, link, context, &traces, challenges: challenges).map { [$0] }
     }
 
+    /// Whether a confirmation may end the open challenge, which holds no money. An invoice's payer
+    /// and merchant must be able to try another card at once.
+    public var yieldsChallenge: Bool {
+        terms.details.invoice != nil && status.name == .requiresAction
+    }
+
     /// The challenge whose proof a confirmation continues with, unless it brings another card.
     public func passedChallenge(of given: PaymentMethodSnapshot?) -> Challenge? {
         guard case .requiresConfirmation(let passed?) = status,
@@ -117,14 +123,16 @@ extension Payment {
         _ request: AcquirerRequest, _ decline: Decline, _ context: DecisionContext
     ) -> [PaymentEvent] {
         var events: [PaymentEvent] = [.declined(request, decline, at: context.now)]
-        if case .authorization(let number) = request, decline.reason == .authenticationRequired,
-            !isLive, attempts[number].presence.canAuthenticate, attempts[number].arrangement == nil,
-            attempts.count < PartID.countMax
-        {
-            let attempt = attempts[number]
+        guard case .authorization(let number) = request, decline.reason == .authenticationRequired,
+            !isLive, attempts[number].arrangement == nil, attempts.count < PartID.countMax
+        else { return events }
+        let attempt = attempts[number]
+        // The page of an invoice brings an absent cardholder to the challenge.
+        let presence =
+            terms.details.invoice == nil ? attempt.presence : attempt.presence.withCardholder
+        if presence.canAuthenticate {
             events.append(
-                .actionRequired(
-                    challenge(attempt.method, attempt.presence, number, context, after: 2)))
+                .actionRequired(challenge(attempt.method, presence, number, context, after: 2)))
         }
         return events
     }

@@ -41,6 +41,15 @@ extension Payment {
         }
     }
 
+    /// Whether a failed attempt may have taken money all the same: a host has refused its
+    /// reversal, or a debit was given up without its bank's word.
+    public var mayHaveUnseenCharge: Bool {
+        hasRefusedReversalAtHost
+            || attempts.contains {
+                if case .reversed = $0.state { $0.presence.regional?.mandate != nil } else { false }
+            }
+    }
+
     /// Starts a fallback at the context's link, with the card and presence of the last attempt;
     /// nil when there may be none. It belongs in the entry that ends that attempt.
     public func decideFallback(

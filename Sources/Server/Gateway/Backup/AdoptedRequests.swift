@@ -16,8 +16,7 @@ struct AdoptionParticipant: PaymentParticipant {
     func admit(
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
     ) async -> Objection? {
-        // `AdoptedCharges` has checked it.
-        if order.participant is any PaymentStarter { return nil }
+        if order.participant is any CollectingParticipant { return nil }
         return await AdoptedRequests(shard: shard).payment(like: order.command, on: payment)
             .map { .failure(.adopted($0)) }
     }

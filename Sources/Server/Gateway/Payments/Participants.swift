@@ -23,7 +23,9 @@ final class Participants {
         _ payment: Payment, and own: (any PaymentParticipant)? = nil, in shard: ShardGateway
     ) -> Participants? {
         var members: [any PaymentParticipant] = own.map { [$0] } ?? []
-        if payment.terms.details.invoice != nil, let one = shard.billing?.participant {
+        if payment.terms.details.invoice != nil, !(own is any CollectingParticipant),
+            let one = shard.billing?.participant
+        {
             members.append(one)
         }
         for one in standing where one.takesPart(in: payment, of: shard) { members.append(one) }

@@ -11,6 +11,8 @@ struct PaymentCommands {
     private let context: CommandContext
     private let request: MerchantRequest
     private let key: KeyFacts
+    /// Joins every order.
+    var participant: (any PaymentParticipant)?
     private var shard: ShardGateway { context.shard }
 
     init(_ shard: ShardGateway, _ request: MerchantRequest, _ key: KeyFacts) {
@@ -20,7 +22,7 @@ struct PaymentCommands {
     func order(_ command: PaymentCommand, on payment: PaymentID) -> PaymentOrder {
         PaymentOrder(
             payment: payment, command: command, key: key, owner: context.owner,
-            deadline: request.deadline, timeline: request.timeline)
+            deadline: request.deadline, timeline: request.timeline, participant: participant)
     }
 
     func run(_ command: PaymentCommand, on payment: PaymentID) async -> CommandReply {
@@ -143,7 +145,9 @@ struct PaymentCommands {
             terms = terms.map { update.applied(to: $0, $0.details.judgement) }
         }
         var presence = given
-        if let found, let terms, let used = method ?? found.method, found.statusName.takesMethod {
+        if let found, let terms, let used = method ?? found.method,
+            found.statusName.takesMethod || found.yieldsChallenge
+        {
             presence = try await MethodKinds(context).presence(
                 presence, paying: terms, with: used, facts)
         } else if let found, instrument?.regional != nil {
@@ -251,33 +255,20 @@ struct PaymentCommands {
 }
 
 extension ShardGateway {
-    /// Charges a stored method for a service, which must hold no lane. Its key is minted, so the
-    /// record's next version, which is in the payment's first entry, has to prevent a second one.
-    ///
-    /// After a restore the record may get an adopted payment in place of a new one. The failure
-    /// `adopted` means that the original may have charged it, and that only the merchant can tell.
-    package func startPayment(
-        _ new: NewPayment, of owner: MerchantMode, with starter: any PaymentStarter,
-        deadline: MonotonicInstant
+    /// Runs a command about an invoice's payment for a service, which must hold no lane. Its key is
+    /// minted, so the participant has to prevent a repetition.
+    package func collect(
+        _ command: MerchantCommand, after update: PaymentUpdate? = nil, of owner: MerchantMode,
+        with participant: any CollectingParticipant, deadline: MonotonicInstant
     ) async -> CommandReply {
         guard !isClosed else { return .failure(.closed) }
-        guard await replica.account(owner.merchant)?.closed == nil else {
-            return .failure(.keyEnded)
-        }
-        guard let card = new.method?.storedID else {
-            preconditionFailure("the method is not stored")
-        }
-        if let reply = await AdoptedCharges(self).claim(
-            new.terms.amount, on: card, of: owner, for: starter)
-        {
-            return reply
-        }
-        let request = MerchantRequest(
+        var request = MerchantRequest(
             merchant: owner.merchant, isLive: owner.isLive,
             requestID: "op_" + Base62.random(14, from: random), claim: .minted(from: random),
-            command: .createPayment(new), deadline: deadline)
+            command: command, deadline: deadline)
+        request.browser = update.map { .update($0) }
         let merchant = merchant(owner.merchant)
-        let reply = await merchant.start(new, for: request, with: starter)
+        let reply = await merchant.run(request, with: participant)
         passivate(merchant)
         return reply
     }

@@ -52,37 +52,9 @@ extension PaymentParticipant {
     ) async -> Objection? { nil }
 }
 
-/// A record whose timer starts one payment, by `ShardGateway.startPayment`.
-package protocol PaymentStarter: PaymentParticipant {
-    /// The record's lane.
-    var lane: Lane { get }
-    /// The time from which any leader may have started the payment, by the clock of its mode.
-    var due: Timestamp { get }
-
-    /// The record's next version, which names a new or an adopted payment. Nil if it wants none any
-    /// more. Runs in `lane`.
-    func naming(_ payment: PaymentID, in shard: ShardGateway) async -> MerchantRecord?
-}
-
-extension PaymentStarter {
-    package func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] { [lane] }
-
-    /// The original's charge may be adopted much later, as when its line names no merchant.
-    package func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
-        guard let doubt = shard.window.newest(isLive: step.new.isLive), due < doubt.end else {
-            return []
-        }
-        return [WatchedCharge(step.new, .later).fact]
-    }
-
-    package func admit(
-        _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
-    ) async -> Objection? {
-        guard let next = await naming(payment.id, in: shard) else { return .failure(.unavailable) }
-        order.facts.append(.recordChanged(next, told: nil))
-        return nil
-    }
-}
+/// The participant of an invoice's payment. As the own one of a command, by `ShardGateway.collect`,
+/// it takes the place of the standing one, and has checked the command against a restore itself.
+package protocol CollectingParticipant: PaymentParticipant {}
 
 /// A participant's reason against a command.
 package enum Objection: Sendable {
@@ -99,12 +71,12 @@ package struct PaymentStep: Sendable {
     /// May be empty, as when another holder of the lane has changed the payment.
     package let events: [PaymentEvent]
     /// False for an answer, a notice or a timer.
-    let isCommand: Bool
+    package let isCommand: Bool
 }
 
 /// A command about a payment, with its context.
 package struct PaymentOrder: Sendable {
-    enum Deferral {
+    package enum Deferral {
         /// It is deferred if no link can be used.
         case allowed
         /// The answer has to show a charge.
@@ -114,7 +86,7 @@ package struct PaymentOrder: Sendable {
     }
 
     let payment: PaymentID
-    let command: PaymentCommand
+    package var command: PaymentCommand
     let key: KeyFacts
     let owner: MerchantMode
     let deadline: MonotonicInstant
@@ -124,6 +96,26 @@ package struct PaymentOrder: Sendable {
     /// Set when this command creates the payment.
     var creation: PaymentCreated?
     var participant: (any PaymentParticipant)?
-    var browser: BrowserDetails?
-    var deferral = Deferral.allowed
+    package var browser: BrowserDetails?
+    package var deferral = Deferral.allowed
+
+    /// The events that precede those of the command, and the payment after them.
+    func prelude(on payment: Payment, in shard: ShardGateway) async throws(Refusal)
+        -> (Payment, [PaymentEvent])
+    {
+        var (next, events) = (payment, [PaymentEvent]())
+        if case .confirm = command, payment.yieldsChallenge {
+            events = [.authenticationFailed(at: shard.clock.now(isLive: payment.isLive))]
+            next.mustEvolve(events[0])
+        }
+        guard case .update(let update) = browser else { return (next, events) }
+        switch await shard.decider.decide(next, .update(update, method: nil)) {
+        case .success(let more):
+            for event in more { next.mustEvolve(event) }
+            return (next, events + more)
+        // The command itself is refused in such a status, and says so in its own words.
+        case .failure(.unexpectedStatus): return (next, events)
+        case .failure(let refusal): throw refusal
+        }
+    }
 }

@@ -130,15 +130,9 @@ package actor TransactionActor: LoopActor {
         case nil: break
         }
         guard loop.now < order.deadline else { return .failure(.unavailable) }
-        var (updated, updates) = (payment, [PaymentEvent]())
-        if case .update(let update) = order.browser {
-            switch await shard.decider.decide(payment, .update(update, method: nil)) {
-            case .success(let events): updates = events
-            // The command itself is refused in such a status, and says so in its own words.
-            case .failure(.unexpectedStatus): break
-            case .failure(let refusal): return await refuse(refusal, payment, order)
-            }
-            for event in updates { updated.mustEvolve(event) }
+        let (updated, updates): (Payment, [PaymentEvent])
+        do { (updated, updates) = try await order.prelude(on: payment, in: shard) } catch {
+            return await refuse(error, payment, order)
         }
         var sendBy = loop.now + shard.options.sendWithin
         var decision: Result<[PaymentEvent], Refusal> =

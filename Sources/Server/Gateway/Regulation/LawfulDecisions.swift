@@ -35,7 +35,9 @@ struct LawfulDecisions {
                 payment.status.name.takesMethod, let method = given ?? payment.method,
                 let question = try await law.question(
                     about: method.instrument, of: owner, presence, amount: payment.terms.amount,
-                    storesCard: payment.terms.details.futureUsage != nil)
+                    // A renewal uses a card that is stored already.
+                    storesCard: payment.terms.details.futureUsage != nil
+                        && (payment.terms.details.invoice == nil || !presence.isOffSession))
             else { return nil }
             guard let passed = payment.passedChallenge(of: method), question.time < passed.expires
             else {

@@ -44,6 +44,8 @@ package protocol StoredCardRole: ShardService {
 package protocol BillingRole: ShardService {
     /// Joins every step of an invoice's payment.
     nonisolated var participant: any PaymentParticipant { get }
+    /// Lets an invoice follow a payment that a closed shard has adopted money into.
+    func follow(_ payment: Payment) async
     /// Runs a command that the gateway leaves to it; nil for any other.
     func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply?
     func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply

@@ -49,16 +49,18 @@ package actor MerchantActor: LoopActor {
         }
     }
 
-    /// Starts a service's payment under a reservation, so that an erasure waits for it.
-    func start(
-        _ new: NewPayment, for request: MerchantRequest, with participant: any PaymentParticipant
-    ) async -> CommandReply {
+    /// Runs a service's command under a reservation, so that an erasure waits for it.
+    func run(_ request: MerchantRequest, with participant: any PaymentParticipant) async
+        -> CommandReply
+    {
         let claim = request.claim
         activeCount += 1
         reservations[claim.keyDigest] = claim.fingerprint
         defer { (activeCount, reservations[claim.keyDigest]) = (activeCount - 1, nil) }
         let key = KeyFacts(merchant: id, claim: claim, requestID: request.requestID)
-        return await PaymentCommands(shard, request, key).start(new, with: participant)
+        do { return try await execute(request, key: key, with: participant) } catch {
+            return .outcome(.refused(error, nil), replayOf: nil)
+        }
     }
 
     func reserveKey(for request: MerchantRequest) async -> CommandReply {
@@ -128,9 +130,10 @@ package actor MerchantActor: LoopActor {
     // MARK: Commands
 
     private func execute(
-        _ request: MerchantRequest, key: KeyFacts
+        _ request: MerchantRequest, key: KeyFacts, with participant: (any PaymentParticipant)? = nil
     ) async throws(Refusal) -> CommandReply {
-        let payments = PaymentCommands(shard, request, key)
+        var payments = PaymentCommands(shard, request, key)
+        payments.participant = participant
         return switch request.command {
         case .createPaymentMethod(let new): await payments.createMethod(new)
         case .createPayment(let new): try await payments.create(new)

@@ -52,8 +52,12 @@ extension Adopter {
     }
 
     private func commitAdopted(_ facts: [ShardEvent]) async throws {
-        let listed = await AdoptedCharges(shard).listing(facts) { named?.creations[$0] != nil }
+        let listed = await AdoptedCharges(shard).listing(facts)
         try await shard.commit(facts + listed)
+        for case .payment(let scope, let base, _) in facts where base > 0 {
+            guard let payment = await replica.payment(scope.payment) else { continue }
+            await shard.billing?.follow(payment)
+        }
     }
 
     /// Creates the payments that carried records name and no acquirer has, as canceled ones.

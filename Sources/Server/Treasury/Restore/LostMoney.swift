@@ -385,7 +385,7 @@ struct LostMoney {
         async throws(LineFault)
     {
         var facts = clerk.facts(of: lost)
-        facts += await AdoptedCharges(shard).listing(facts) { _ in false }
+        facts += await AdoptedCharges(shard).listing(facts)
         if lost.creation == nil, let actor {
             facts += await Bookkeeper(treasury: treasury).consequences(of: [(actor, lost.clearing)])
         }

@@ -67,7 +67,9 @@ struct StripeConfirmation: Sendable {
     ) throws(StripeError) -> StripeConfirmation {
         var confirmation = try readCard(&form, in: book)
         confirmation.returnURL = try form.url("return_url")
-        confirmation.isOffSession = try form.flag("off_session") ?? false
+        let absence = try form.choice(
+            "off_session", of: ["true", "false", "True", "False", "one_off", "recurring"])
+        confirmation.isOffSession = absence.map { $0.lowercased() != "false" } ?? false
         confirmation.failsOnAction = try form.flag("error_on_requires_action") ?? false
         confirmation.asksForChallenge = try readChallenge(&form)
         _ = try form.flag("\(options)[moto]")
