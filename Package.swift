@@ -266,8 +266,9 @@ let server = layer(
         room(
             "Invoicing",
             [
-                "Billing", "Cluster", "Connectors", "Environment", "Gateway", "Law", "Links",
-                "Payments", "Primitives", "StateStore", "Telemetry", "Topology", "Vault",
+                "Billing", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "Law",
+                "Links", "Payments", "Primitives", "StateStore", "Telemetry", "Topology",
+                "Treasury", "Vault", "WebWire",
             ]),
         room(
             "Deliveries",

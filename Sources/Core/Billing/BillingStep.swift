@@ -50,8 +50,6 @@ public struct CollectionProgress: Hashable, Sendable {
     public var method: PaymentMethodID?
     /// Whether this step begins the attempt of a directive, and not one of the payer or the API.
     public var isDirected = false
-    /// Whether it has failed without an issuer's or a processor's verdict, as when a link broke.
-    public var isInterrupted = false
     /// Whether a failed attempt has reached no issuer: it was not sent, or was reversed.
     public var isInterrupted = false
     /// The number of the newest attempt that shows as a charge.

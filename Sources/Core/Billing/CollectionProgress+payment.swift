@@ -32,6 +32,7 @@ extension CollectionProgress {
         }
         self.init(state, version: payment.version, method: method)
         self.isInterrupted = isInterrupted
+        chargeNumber = payment.latestChargedAttempt?.number
     }
 }
 

@@ -73,6 +73,11 @@ package actor InvoicingService: BillingRole {
         }
     }
 
+    package func follow(_ payment: Payment) async {
+        guard let invoice = await InvoicePayment(shard).invoice(following: payment) else { return }
+        await collector.follow(payment.id, of: invoice.id)
+    }
+
     package func lanes(ending id: CustomerID, of owner: MerchantMode) async -> [Lane] {
         guard await hasBilling(id, of: owner) else { return [] }
         return await BillingDesk(shard, of: owner).lanes(for: .customerDeleted(id))

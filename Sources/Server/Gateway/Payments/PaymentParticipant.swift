@@ -1,7 +1,7 @@
 import Clearing
 import Environment
 package import Payments
-package import Primitives
+import Primitives
 import Telemetry
 
 /// A feature that joins the steps of payments. All its calls run in the payment's lane.

@@ -1,0 +1,204 @@
+import Billing
+import Clearing
+import Cluster
+import Environment
+import Gateway
+import Payments
+import Primitives
+
+// An invoice stays due until its directive is done, so any leader repeats it.
+//
+//   attempt ─▶ payment is busy, or over ─────────────▶ the invoice follows it
+//           ─▶ a restore's original may have paid ───▶ adopt, wait or hold
+//           ─▶ confirm ─┬─ committed ────────────────▶ `InvoiceParticipant` has the rest
+//                       ├─ no link, vault or room ───▶ nothing: it stays due, and does not count
+//                       └─ this method cannot pay ───▶ a failed attempt
+
+/// Does the billing engine's directives. Callers hold no lane. Loop only.
+struct Collector: Sendable {
+    private let shard: ShardGateway
+    private let restore: RestoreGuard
+
+    init(_ shard: ShardGateway) { (self.shard, restore) = (shard, RestoreGuard(shard)) }
+
+    /// Returns whether the invoice has changed.
+    ///
+    /// - Parameter input: the one that gave the directive. It is decided again in the lanes.
+    func perform(
+        _ directive: BillingDecision.Directive, from input: BillingInput, of owner: MerchantMode,
+        deadline: MonotonicInstant
+    ) async -> Bool {
+        let (id, paymentID) = directive.subjects
+        guard let invoice: Invoice = await shard.replica.stored(id.stem) else { return false }
+        let errand = Errand(
+            shard: shard, invoice: invoice, directive: directive, input: input, deadline: deadline)
+        let payment = await shard.replica.payment(paymentID)
+        switch (directive, payment) {
+        case (.attempt(let plan), let payment?) where payment.takesAttempt:
+            await attempt(plan, on: payment, errand)
+        case (.cancelPayment, let payment?) where payment.takesAttempt:
+            _ = await errand.run(.cancelPayment(paymentID, reason: .automatic))
+        // The original has died between its hold and its capture.
+        case (.followPayment, let payment?)
+        where payment.openHold != nil && payment.terms.amount.minorUnits == invoice.amountDue:
+            _ = await errand.run(.capturePayment(paymentID, amount: nil, isFinal: true))
+        // A challenge at a processor is closed there.
+        case (.cancelPayment, let payment?) where payment.statusName == .requiresAction:
+            _ = await errand.run(.cancelPayment(paymentID, reason: .automatic))
+        default: await follow(paymentID, of: id)
+        }
+        let after: Invoice? = await shard.replica.stored(id.stem)
+        return after?.version != invoice.version
+    }
+
+    /// Gives an invoice the newest state of its payment.
+    func follow(_ id: PaymentID, of invoiceID: InvoiceID) async {
+        await shard.lanes.enter(.payment(id))
+        defer { shard.lanes.leave(.payment(id)) }
+        guard let invoice: Invoice = await shard.replica.stored(invoiceID.stem) else { return }
+        var input = BillingInput.payment(
+            invoiceID, CollectionProgress(.canceled, version: invoice.followedVersion + 1))
+        if let payment = await shard.replica.payment(id) {
+            input = await InvoicePayment(shard).input(about: payment, of: invoice)
+        }
+        _ = await BillingDesk(shard, of: invoice.owner).commit(input, of: invoice.customer)
+    }
+
+    // MARK: Attempts
+
+    private func attempt(_ plan: AttemptPlan, on payment: Payment, _ errand: Errand) async {
+        let invoice = errand.invoice
+        // A late approval of an earlier attempt is being reversed.
+        guard !payment.hasUnfinishedWork else { return }
+        if plan.isAutomatic, payment.mayHaveUnseenCharge {
+            return await errand.commit(.hold(invoice.id))
+        }
+        let method = await shard.replica.method(plan.method)
+        switch await restore.verdict(on: invoice, payment, paying: method) {
+        case .clear: break
+        case .wait: return
+        case .hold: return await errand.commit(.hold(invoice.id))
+        case .adopt(let charge): return await errand.adopt(charge)
+        case .claim(let charge): return await errand.adopt(charge, claimingFor: plan.method)
+        }
+        // A tentative invoice is gone before any payer could come to it.
+        let asksPayer = invoice.tentative == nil && !invoice.origin.isEmpty
+        let presence = ConfirmationContext(
+            isOffSession: plan.isOffSession, declinesOnAction: !asksPayer,
+            redirect: asksPayer ? Redirect(origin: invoice.origin, returnURL: nil) : nil)
+        let reply = await errand.run(
+            .confirmPayment(payment.id, method: .stored(plan.method), presence),
+            after: await listing(method?.instrument.kind, in: payment, invoice))
+        if reply.rulesOutMethod { await errand.commit(.attemptRefused(invoice.id)) }
+    }
+
+    /// The update that lets a customer's mandate pay, also where the merchant does not offer its
+    /// kind to new payers.
+    private func listing(_ kind: Instrument.Kind?, in payment: Payment, _ invoice: Invoice) async
+        -> PaymentUpdate?
+    {
+        let listed = payment.terms.details.methods
+        guard let kind, MethodRefusal(of: kind, in: listed) != nil else { return nil }
+        if let id = invoice.subscription,
+            let subscription: Subscription = await shard.replica.stored(id.stem),
+            subscription.methodTypes?.contains(kind.name) == false
+        {
+            return nil
+        }
+        var update = PaymentUpdate()
+        update.methods = .set(MethodTerms(kinds: (listed?.kinds ?? [.card]) + [kind]))
+        return update
+    }
+}
+
+/// The entries of one directive. Each is committed only if the engine still gives that directive.
+private struct Errand {
+    let shard: ShardGateway
+    let invoice: Invoice
+    let directive: BillingDecision.Directive
+    let input: BillingInput
+    let deadline: MonotonicInstant
+
+    private var desk: BillingDesk { BillingDesk(shard, of: invoice.owner) }
+
+    func run(_ command: MerchantCommand, after update: PaymentUpdate? = nil) async -> CommandReply {
+        await shard.collect(
+            command, after: update, of: invoice.owner,
+            with: InvoiceParticipant(errand: (directive, input)), deadline: deadline)
+    }
+
+    func commit(_ next: BillingInput) async { await commit(next, holding: []) { [] } }
+
+    /// Lets an adopted charge pay the invoice.
+    ///
+    /// - Parameter card: for a charge that is only alike. No other invoice gets it then, and a
+    ///   break has it checked.
+    func adopt(_ charge: Payment, claimingFor card: PaymentMethodID? = nil) async {
+        let next = BillingInput.adopt(invoice.id, charge.id, amount: charge.amountReceived)
+        await commit(next, holding: [.payment(charge.id)]) {
+            guard let newest = await shard.replica.payment(charge.id),
+                newest.amountReceived == charge.amountReceived
+            else { return nil }
+            let link = InvoicePayment(shard).linking(newest, to: invoice)
+            guard let card else { return link }
+            let charges = AdoptedCharges(shard)
+            guard await !charges.isClaimed(charge.id) else { return nil }
+            let found = charge.claimBreak(
+                by: invoice.id, at: shard.clock.now(isLive: charge.isLive))
+            return link + charges.claims(charge.id, for: card) + [.stored([.break(found)])]
+        }
+    }
+
+    /// - Parameter further: the entry's other facts; nil to commit nothing.
+    private func commit(
+        _ next: BillingInput, holding lanes: [Lane], _ further: () async -> [ShardEvent]?
+    ) async {
+        await shard.lanes.holding {
+            await desk.lanes(for: next) + lanes + [.customer(invoice.customer)]
+        } _: {
+            guard (try? await desk.decide(input))?.directive == directive,
+                let decision = try? await desk.decide(next), !decision.facts.isEmpty,
+                let facts = await further()
+            else { return }
+            _ = await shard.proposeCertainly(facts + desk.facts(of: decision))
+        }
+    }
+}
+
+extension BillingDecision.Directive {
+    fileprivate var subjects: (InvoiceID, PaymentID) {
+        switch self {
+        case .attempt(let plan): (plan.invoice, plan.payment)
+        case .cancelPayment(let payment, let invoice), .followPayment(let payment, let invoice):
+            (invoice, payment)
+        }
+    }
+}
+
+extension Payment {
+    /// Whether it has no money, and no attempt whose outcome is unknown.
+    fileprivate var takesAttempt: Bool {
+        switch status {
+        case .requiresPaymentMethod, .requiresConfirmation, .requiresAction: true
+        case .processing, .deferred, .requiresCapture, .succeeded, .canceled: false
+        }
+    }
+}
+
+extension CommandReply {
+    /// Whether a confirmation was refused for a reason that waiting does not end. A link that is
+    /// down, or lacks a terminal, is no fault of the payer's.
+    fileprivate var rulesOutMethod: Bool {
+        switch self {
+        case .failure(let failure): failure == .cardBlocked
+        case .outcome(.refused(let refusal, _), _):
+            switch refusal {
+            case .noLinkAvailable, .unexpectedStatus, .object(.unserved(.noIdentity)),
+                .object(.unserved(.terminalsExhausted)):
+                false
+            default: true
+            }
+        case .outcome: false
+        }
+    }
+}

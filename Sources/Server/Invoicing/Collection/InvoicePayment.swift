@@ -1,0 +1,103 @@
+import Billing
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import Vault
+import WebWire
+
+/// The link between an invoice and its one payment. Loop only.
+struct InvoicePayment {
+    private let shard: ShardGateway
+
+    /// The length of the line on a cardholder's statement.
+    private static let statementCountMax = 22
+
+    init(_ shard: ShardGateway) { self.shard = shard }
+
+    /// The facts that give a finalized invoice its payment, for the holder of that one's lane.
+    func creation(
+        _ id: PaymentID, _ given: PaymentTerms, for invoice: Invoice, _ subscription: Subscription?
+    ) async -> [ShardEvent] {
+        // A restore has adopted the original's charge before this finalization.
+        if let adopted = await shard.replica.payment(id) { return linking(adopted, to: invoice) }
+        let (owner, account) = (invoice.owner, await shard.replica.account(invoice.owner.merchant))
+        var terms = given
+        if invoice.keepsCard(of: subscription) { terms.details.futureUsage = .offSession }
+        if !invoice.origin.isEmpty { terms.details.receiptOrigin = invoice.origin }
+        let name = account?.settings.name ?? shard.options.names[owner.merchant] ?? ""
+        let text = LatinText.ascii(invoice.statementDescriptor ?? name)
+        if !text.isEmpty { terms.details.statementText = "\(text.prefix(Self.statementCountMax))" }
+        terms.details.methods = await methods(under: terms, of: owner, subscription?.methodTypes)
+        let new = PaymentCreated(
+            id: id, merchant: owner.merchant, isLive: owner.isLive,
+            at: shard.clock.now(isLive: owner.isLive), terms: terms,
+            clientSecret: Base62.random(25, from: shard.random), method: nil)
+        return [.payment(PaymentScope(Payment(new)), base: 0, events: [.created(new)])]
+    }
+
+    /// The methods that fit, of those that the subscription names or the merchant has switched on.
+    private func methods(
+        under terms: PaymentTerms, of owner: MerchantMode, _ named: [String]?
+    ) async -> MethodTerms? {
+        func fits(_ kind: Instrument.Kind) -> Bool {
+            kind.rules?.isReusable != false && MethodRefusal(of: kind, under: terms) == nil
+        }
+        var kinds = named?.compactMap { Instrument.Kind(name: $0) }.filter(fits)
+        if named == nil {
+            kinds = await MethodKinds(CommandContext(shard, of: owner)).automatic(fitting: fits)
+        }
+        return kinds.flatMap { $0.isEmpty ? nil : MethodTerms(kinds: $0).unlessPlain }
+    }
+
+    /// The facts that name the invoice and its customer in an adopted payment.
+    func linking(_ adopted: Payment, to invoice: Invoice) -> [ShardEvent] {
+        var terms = adopted.terms
+        (terms.details.invoice, terms.details.customer) = (invoice.id, invoice.customer)
+        guard terms != adopted.terms else { return [] }
+        let events = [PaymentEvent.updated(terms, method: nil)]
+        return [.payment(PaymentScope(adopted), base: adopted.version, events: events)]
+    }
+
+    /// The invoice that follows this payment; nil for a payment that has paid in place of its own.
+    func invoice(following payment: Payment) async -> Invoice? {
+        guard let id = payment.terms.details.invoice,
+            let invoice: Invoice = await shard.replica.stored(id.stem)
+        else { return nil }
+        let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
+        return ids.payment(of: id) == payment.id ? invoice : nil
+    }
+
+    /// The engine's input for a payment's newest state.
+    func input(about payment: Payment, of invoice: Invoice, isDirected: Bool = false) async
+        -> BillingInput
+    {
+        // A payment whose money a restore has adopted elsewhere ends as a duplicate.
+        if payment.statusName == .canceled, invoice.takesMoney,
+            let other = await standIn(of: payment), other.amountReceived > 0
+        {
+            return .adopt(invoice.id, other.id, amount: other.amountReceived)
+        }
+        var progress = CollectionProgress(payment)
+        progress.isDirected = isDirected
+        return .payment(invoice.id, progress)
+    }
+
+    /// The payment that has an attempt of this one, which a restore has lost.
+    func standIn(of payment: Payment) async -> Payment? {
+        guard await shard.openedAt != nil,
+            let other = await shard.replica.payment(payment.id.standIn)
+        else { return nil }
+        return other.standsIn(for: payment) ? other : nil
+    }
+}
+
+extension Invoice {
+    /// Whether the customer keeps a card that pays it.
+    func keepsCard(of subscription: Subscription?) -> Bool {
+        subscription.map { reason == .creation || $0.savesDefaultMethod } ?? false
+    }
+
+    /// Whether the schemes count its payment in a series. Prorations follow no schedule.
+    var isRecurring: Bool { reason == .creation || reason == .cycle }
+}
