@@ -18,6 +18,9 @@ COLLECTIONS = {
     "evt": "events",
     "file": "files",
     "frr": "reporting/report_runs",
+    "ii": "invoiceitems",
+    "in": "invoices",
+    "inpay": "invoice_payments",
     "issfr": "radar/early_fraud_warnings",
     "mandate": "mandates",
     "pex": "privacy/exports",
@@ -42,7 +45,7 @@ COLLECTIONS = {
     "we": "webhook_endpoints",
 }
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.
-WITHOUT_ADDRESS = {"di", "li", "pexi", "pk", "prjve", "req", "whsec"}
+WITHOUT_ADDRESS = {"cbtxn", "di", "il", "li", "pexi", "pk", "prjve", "req", "whsec"}
 ID = re.compile(r"([a-z]+)_(?:test_)?[0-9A-Za-z]{14,}")
 
 

@@ -21,7 +21,7 @@ struct TriggerCommand: ParsableCommand {
     @OptionGroup var merchant: MerchantOption
     @OptionGroup var output: OutputOption
 
-    /// A request; `{1}` in it stands for the id in the answer to the first.
+    /// A request; `{2}` in it stands for the second object that the requests have made.
     private struct Step {
         var method = "POST"
         let path: String
@@ -52,7 +52,11 @@ struct TriggerCommand: ParsableCommand {
     private static let customer = Step(
         path: "/v1/customers", parameters: [("name", "Jenny Rosen")])
 
-    private static let recipes: [(event: String, steps: [Step])] = [
+    private typealias Recipe = (event: String, steps: [Step])
+
+    private static let recipes = paymentRecipes + billingRecipes
+
+    private static let paymentRecipes: [Recipe] = [
         ("payment_intent.created", [payment()]),
         ("payment_intent.succeeded", [paid]),
         (
@@ -93,6 +97,86 @@ struct TriggerCommand: ParsableCommand {
         ),
     ]
 
+    /// A customer whose default card is a test card.
+    private static func payer(_ card: String = "pm_card_visa") -> Step {
+        Step(
+            path: "/v1/customers",
+            parameters: [
+                ("name", "Jenny Rosen"), ("payment_method", card),
+                ("invoice_settings[default_payment_method]", card),
+            ])
+    }
+
+    private static let monthlyPrice = Step(
+        path: "/v1/prices",
+        parameters: [
+            ("unit_amount", "2000"), ("currency", "usd"), ("recurring[interval]", "month"),
+            ("product_data[name]", "Membership"),
+        ])
+    private static let item = Step(
+        path: "/v1/invoiceitems",
+        parameters: [("customer", "{1}"), ("amount", "2000"), ("currency", "usd")])
+    private static let coupon = Step(path: "/v1/coupons", parameters: [("percent_off", "10")])
+
+    /// The third object is the subscription.
+    private static func subscribed(_ more: (String, String)...) -> [Step] {
+        let terms = [("customer", "{1}"), ("items[0][price]", "{2}")] + more
+        return [payer(), monthlyPrice, Step(path: "/v1/subscriptions", parameters: terms)]
+    }
+
+    /// The third object is the invoice.
+    private static func invoiced(_ actions: String..., card: String? = nil) -> [Step] {
+        let terms = [("customer", "{1}"), ("pending_invoice_items_behavior", "include")]
+        return [
+            card.map { payer($0) } ?? payer(), item, Step(path: "/v1/invoices", parameters: terms),
+        ]
+            + actions.map { Step(path: "/v1/invoices/{3}/\($0)", mayFail: card != nil) }
+    }
+
+    private static func change(_ path: String) -> Step {
+        Step(path: path, parameters: [("metadata[order]", "7")])
+    }
+
+    private static let billingRecipes: [Recipe] = [
+        ("customer.subscription.created", subscribed()),
+        ("customer.subscription.updated", subscribed() + [change("/v1/subscriptions/{3}")]),
+        (
+            "customer.subscription.deleted",
+            subscribed() + [Step(method: "DELETE", path: "/v1/subscriptions/{3}")]
+        ),
+        ("customer.subscription.trial_will_end", subscribed(("trial_period_days", "1"))),
+        ("invoice.created", invoiced()),
+        ("invoice.updated", invoiced() + [change("/v1/invoices/{3}")]),
+        ("invoice.deleted", invoiced() + [Step(method: "DELETE", path: "/v1/invoices/{3}")]),
+        ("invoice.finalized", invoiced("finalize")),
+        ("invoice.paid", invoiced("pay")),
+        ("invoice.payment_succeeded", invoiced("pay")),
+        ("invoice.payment_failed", invoiced("pay", card: "pm_card_chargeCustomerFail")),
+        (
+            "invoice.payment_action_required",
+            invoiced("pay", card: "pm_card_authenticationRequired")
+        ),
+        ("invoice.voided", invoiced("finalize", "void")),
+        ("invoice.marked_uncollectible", invoiced("finalize", "mark_uncollectible")),
+        ("invoice_payment.paid", invoiced("pay")),
+        ("invoiceitem.created", [customer, item]),
+        (
+            "invoiceitem.deleted",
+            [customer, item, Step(method: "DELETE", path: "/v1/invoiceitems/{2}")]
+        ),
+        ("plan.created", [monthlyPrice]),
+        ("coupon.created", [coupon]),
+        (
+            "promotion_code.created",
+            [
+                coupon,
+                Step(
+                    path: "/v1/promotion_codes",
+                    parameters: [("promotion[type]", "coupon"), ("promotion[coupon]", "{1}")]),
+            ]
+        ),
+    ]
+
     func run() throws {
         guard let recipe = Self.recipes.first(where: { $0.event == event }) else {
             let names = Self.recipes.map(\.event)
@@ -109,11 +193,13 @@ struct TriggerCommand: ParsableCommand {
         }
         var objects: [String] = []
         for step in recipe.steps {
-            let first = objects.first ?? ""
+            func filled(_ text: String) -> String {
+                zip(1..., objects).reduce(text) { $0.replacing("{\($1.0)}", with: $1.1) }
+            }
             do throws(CommandFailure) {
                 let answer = try merchant.call(
-                    step.method, step.path.replacing("{1}", with: first),
-                    step.parameters.map { ($0, $1.replacing("{1}", with: first)) })
+                    step.method, filled(step.path),
+                    step.parameters.map { ($0, filled($1)) })
                 if let made = JSON.decode(Made.self, answer), !objects.contains(made.id) {
                     objects.append(made.id)
                 }

@@ -160,7 +160,17 @@ extension ParameterFate {
             "Sunny calculates no tax, and has no meters whose usage could be cleared.",
             (subscriptions, "automatic_tax[liability]"),
             ("POST subscriptions/:id", "items[clear_usage]"),
+            (invoices, "automatic_tax[liability]"),
+            (invoiceItems, "tax_behavior tax_code"),
+            (
+                preview,
+                """
+                automatic_tax[liability] invoice_items[tax_behavior] invoice_items[tax_code]
+                subscription_details[items][clear_usage]
+                """
+            ),
             ("DELETE subscription_items/:id", "clear_usage")),
+        .ignored("An invoice has one layout, and no PDF.", (invoices, "rendering")),
         .ignored(
             "No subscription is paid by this method here.",
             (

@@ -308,10 +308,24 @@ extension ParameterFate {
                 invoice_settings[issuer][type]=self on_behalf_of= transfer_data=
                 """
             ),
-            ("POST subscriptions GET subscriptions", "customer_account")),
+            (
+                invoices,
+                "application_fee_amount=0| issuer issuer[type]=self on_behalf_of= transfer_data="
+            ),
+            (preview, "issuer issuer[type]=self on_behalf_of="),
+            (
+                """
+                POST subscriptions invoices invoices/create_preview invoiceitems
+                GET subscriptions invoices invoiceitems
+                """, "customer_account"
+            )),
         .refused(
             "Sunny calculates no tax, and keeps no tax ids: give fixed tax rates.",
             (subscriptions, "automatic_tax[enabled]=false invoice_settings[account_tax_ids]="),
+            (invoices, "account_tax_ids= automatic_tax[enabled]=false"),
+            (preview, "automatic_tax[enabled]=false customer_details"),
+            (line, "tax_amounts="),
+            (lines, "lines[tax_amounts]"),
             ("GET subscriptions", "automatic_tax[enabled]=false")),
         .refused(
             """
@@ -326,7 +340,65 @@ extension ParameterFate {
                 """
             ),
             (subscriptionItems, "billing_thresholds="),
+            (
+                preview,
+                """
+                preview_mode=next schedule schedule_details subscription_details[billing_schedules]=
+                subscription_details[items][billing_thresholds]
+                """
+            ),
             ("GET subscriptions", "collection_method=charge_automatically")),
+        .refused(
+            """
+            An invoice is charged automatically, in full, to a payment method of its customer. Sunny
+            has no send_invoice and no due dates.
+            """,
+            (
+                invoices,
+                """
+                collection_method=charge_automatically days_until_due default_source= due_date
+                payment_settings
+                """
+            ),
+            ("POST invoices/:id/pay", "forgive=false mandate= source"),
+            ("GET invoices", "collection_method=charge_automatically due_date")),
+        .refused(
+            """
+            An invoice gets its number and its date when it is finalized, and has no revisions. Its
+            shipping costs are an item.
+            """,
+            (
+                invoices,
+                "automatically_finalizes_at effective_at number shipping_cost= shipping_details="
+            ),
+            ("POST invoices", "from_invoice")),
+        .refused(
+            """
+            An item is a whole quantity of an amount, or of a price of an existing product.
+            Discounts belong to the whole invoice.
+            """,
+            (invoiceItems, "discounts= quantity_decimal"),
+            ("POST invoiceitems/:id", "invoicing_rules"),
+            (line, "discounts= price_data[product_data] quantity_decimal"),
+            (lines, "lines[discounts] lines[price_data][product_data] lines[quantity_decimal]"),
+            (
+                preview,
+                """
+                invoice_items[discounts] invoice_items[invoiceitem] invoice_items[quantity_decimal]
+                subscription_details[items][current_trial] subscription_details[items][discounts]
+                """
+            )),
+        .refused(
+            "A preview starts now, and shows no pause, resumption or new date of the anchor.",
+            (
+                preview,
+                """
+                subscription_details[billing_cycle_anchor][timestamp]
+                subscription_details[billing_mode][flexible][proration_discounts]=included
+                subscription_details[pause] subscription_details[resume_at]
+                subscription_details[start_date]
+                """
+            )),
         .refused(
             "Discounts, trials and periods belong to the whole subscription, and not to an item.",
             (

@@ -50,6 +50,7 @@ enum InvoicePreviews {
         preview.subscription = try parameters.objectID("subscription")
         preview.currency = try parameters.currency()
         preview.changes = try parameters.subscriptionUpdate(name: name)
+        preview.changes.metadata = try parameters.metadataUpdate(name("metadata"))
         preview.cancelsNow = try parameters.boolean(name("cancel_now")) ?? false
         preview.discounts = try parameters.discountSources("discounts")
         if case .set(let source) = try parameters.olderDiscount(name: { $0 }) {

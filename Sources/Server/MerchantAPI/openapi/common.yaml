@@ -32,7 +32,8 @@ x-tagGroups:
     tags: [Checkout Sessions, Payment links, Products, Prices, Customer sessions, Elements sessions]
   - name: Billing
     tags: [Plans, Coupons, Promotion codes, Tax rates, Test clocks, Billing settings,
-      Subscriptions, Subscription items]
+      Subscriptions, Subscription items, Invoices, Invoice items, Invoice payments,
+      Customer balance transactions]
   - name: Money
     tags: [Balance, Balance transactions, Payouts, Disputes, Files, Reports]
   - name: Fraud
@@ -41,7 +42,7 @@ x-tagGroups:
     tags: [Accounts, Events, Webhook endpoints, Publishable keys, Method configurations,
       Offline settings, Devices, Redaction jobs, Privacy exports]
   - name: Compatibility
-    tags: [Invoice payments, Legacy routes]
+    tags: [Legacy routes]
 
 # Added to every path and operation, and to every response that names no headers of its own.
 every:

@@ -102,6 +102,9 @@ components:
                 - $ref: "#/components/schemas/Customer"
                 - $ref: "#/components/schemas/Subscription"
                 - $ref: "#/components/schemas/Discount"
+                - $ref: "#/components/schemas/Invoice"
+                - $ref: "#/components/schemas/InvoiceItem"
+                - $ref: "#/components/schemas/InvoicePayment"
                 - $ref: "#/components/schemas/PaymentMethod"
                 - $ref: "#/components/schemas/DeletedCustomer"
                 - $ref: "#/components/schemas/Mandate"
@@ -163,6 +166,10 @@ components:
             promotion_code.created, promotion_code.updated, tax_rate.created, tax_rate.updated,
             test_helpers.test_clock.advancing, test_helpers.test_clock.created,
             test_helpers.test_clock.deleted, test_helpers.test_clock.ready,
+            invoice.created, invoice.deleted, invoice.finalized, invoice.marked_uncollectible,
+            invoice.paid, invoice.payment_action_required, invoice.payment_failed,
+            invoice.payment_succeeded, invoice.updated, invoice.voided, invoice_payment.paid,
+            invoiceitem.created, invoiceitem.deleted,
             privacy.redaction_job.canceled, privacy.redaction_job.created,
             privacy.redaction_job.ready, privacy.redaction_job.succeeded, device.created,
             device.gap_detected, device.revoked, device.sale.conflicted, device.sale.refused,

@@ -1,0 +1,946 @@
+tag: Invoices
+
+paths:
+  /v1/invoices:
+    get:
+      operationId: listInvoices
+      summary: List invoices
+      x-permission: invoices:read
+      parameters:
+        - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
+        - {name: subscription, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
+        - {name: status, in: query, schema: {$ref: "#/components/schemas/InvoiceStatus"}}
+        - name: held
+          in: query
+          description: Whether a restore holds its collection. Stripe has no such filter.
+          schema: {type: boolean}
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/InvoiceId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/InvoiceId"}}
+        - $ref: "#/components/parameters/created"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/InvoiceList"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+    post:
+      operationId: createInvoice
+      summary: Create a draft invoice
+      x-permission: invoices:write
+      x-example: [customer=CUSTOMER_ID, pending_invoice_items_behavior=include]
+      x-manual: [docs/reference/api/invoices.md]
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/NewInvoice"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/create_preview:
+    post:
+      operationId: previewInvoice
+      summary: Preview an invoice
+      description: Nothing is stored, so the answer has all lines.
+      x-permission: invoices:write
+      x-example: [subscription=SUBSCRIPTION_ID]
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoicePreviewParameters"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
+  /v1/invoices/search:
+    get:
+      operationId: searchInvoices
+      summary: Search invoices
+      x-permission: invoices:read
+      x-example: ["query=status:'open'"]
+      parameters:
+        - name: query
+          in: query
+          required: true
+          description: >-
+            Fields: `created`, `currency`, `customer`, `metadata`, `number`, `status`,
+            `subscription` and `total`.
+          schema: {type: string, minLength: 1, maxLength: 5000, examples: ["status:'open'"]}
+        - $ref: "#/components/parameters/limit"
+        - {name: page, in: query, schema: {$ref: "#/components/schemas/InvoiceId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/InvoiceSearchResult"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+
+  /v1/invoices/upcoming:
+    get:
+      operationId: getUpcomingInvoice
+      summary: Retrieve an upcoming invoice
+      description: The older form of a preview. It also takes `subscription_items` and the like.
+      x-permission: invoices:read
+      x-example: [customer=CUSTOMER_ID]
+      parameters:
+        - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
+        - {name: subscription, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
+        - name: subscription_details
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/PreviewedSubscription"}
+        - name: discounts
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/DiscountSources"}
+        - name: invoice_items
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/PreviewedItems"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
+  /v1/invoices/upcoming/lines:
+    get:
+      operationId: listUpcomingInvoiceLines
+      summary: List an upcoming invoice's lines
+      x-permission: invoices:read
+      x-example: [customer=CUSTOMER_ID]
+      parameters:
+        - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
+        - {name: subscription, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
+        - name: subscription_details
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/PreviewedSubscription"}
+        - name: discounts
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/DiscountSources"}
+        - name: invoice_items
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/PreviewedItems"}
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {type: string, minLength: 1, maxLength: 5000}}
+        - {name: ending_before, in: query, schema: {type: string, minLength: 1, maxLength: 5000}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/InvoiceLineList"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
+  /v1/invoices/{id}:
+    get:
+      operationId: getInvoice
+      summary: Retrieve an invoice
+      x-permission: invoices:read
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+    post:
+      operationId: updateInvoice
+      summary: Update an invoice
+      x-permission: invoices:write
+      x-example: ["metadata[order]=7"]
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoiceChange"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+    delete:
+      operationId: deleteInvoice
+      summary: Delete a draft invoice
+      x-permission: invoices:write
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+      responses:
+        "200": {$ref: "#/components/responses/DeletedInvoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
+  /v1/invoices/{id}/finalize:
+    post:
+      operationId: finalizeInvoice
+      summary: Finalize an invoice
+      description: Fixes its lines, and gives it its number and its payment.
+      x-permission: invoices:write
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoiceFinalization"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/pay:
+    post:
+      operationId: payInvoice
+      summary: Pay an invoice
+      description: Finalizes a draft first.
+      x-permission: invoices:write
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoicePaying"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "402": {$ref: "#/components/responses/CardError"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/void:
+    post:
+      operationId: voidInvoice
+      summary: Void an invoice
+      x-permission: invoices:write
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoiceAction"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/mark_uncollectible:
+    post:
+      operationId: markInvoiceUncollectible
+      summary: Mark an invoice as uncollectible
+      x-permission: invoices:write
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoiceAction"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/lines:
+    get:
+      operationId: listInvoiceLines
+      summary: List an invoice's lines
+      x-permission: invoices:read
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/InvoiceLineId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/InvoiceLineId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/Expand"}
+      responses:
+        "200": {$ref: "#/components/responses/InvoiceLineList"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
+  /v1/invoices/{id}/add_lines:
+    post:
+      operationId: addInvoiceLines
+      summary: Add lines to a draft
+      x-permission: invoices:write
+      x-example: ["lines[0][amount]=500"]
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/AddedLines"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/update_lines:
+    post:
+      operationId: updateInvoiceLines
+      summary: Update lines of a draft
+      x-permission: invoices:write
+      x-example: ["lines[0][id]=LINE_ID", "lines[0][amount]=700"]
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/ChangedLines"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/remove_lines:
+    post:
+      operationId: removeInvoiceLines
+      summary: Remove lines from a draft
+      x-permission: invoices:write
+      x-example: ["lines[0][id]=LINE_ID", "lines[0][behavior]=delete"]
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/RemovedLines"}
+      responses:
+        "200": {$ref: "#/components/responses/Invoice"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+  /v1/invoices/{id}/lines/{part}:
+    post:
+      operationId: updateInvoiceLine
+      summary: Update a line of a draft
+      x-permission: invoices:write
+      x-example: [description=Support]
+      parameters:
+        - $ref: "#/components/parameters/invoiceId"
+        - $ref: "#/components/parameters/invoiceLineId"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody: {$ref: "#/components/requestBodies/InvoiceItemChange"}
+      responses:
+        "200": {$ref: "#/components/responses/InvoiceLine"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+
+components:
+  parameters:
+    invoiceId:
+      name: id
+      in: path
+      required: true
+      schema: {$ref: "#/components/schemas/InvoiceId"}
+    invoiceLineId:
+      name: part
+      in: path
+      required: true
+      schema: {$ref: "#/components/schemas/InvoiceLineId"}
+
+  requestBodies:
+    NewInvoice:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/NewInvoice"}
+          encoding:
+            custom_fields: {style: deepObject, explode: true}
+            default_tax_rates: {style: deepObject, explode: true}
+            discounts: {style: deepObject, explode: true}
+            metadata: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+    InvoiceChange:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/InvoiceChange"}
+          encoding:
+            custom_fields: {style: deepObject, explode: true}
+            default_tax_rates: {style: deepObject, explode: true}
+            discounts: {style: deepObject, explode: true}
+            metadata: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+    InvoicePreviewParameters:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/InvoicePreviewParameters"}
+          encoding:
+            discounts: {style: deepObject, explode: true}
+            invoice_items: {style: deepObject, explode: true}
+            subscription_details: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+    InvoiceFinalization:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/InvoiceFinalization"}
+          encoding:
+            expand: {style: deepObject, explode: true}
+    InvoicePaying:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/InvoicePaying"}
+          encoding:
+            expand: {style: deepObject, explode: true}
+    InvoiceAction:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/InvoiceAction"}
+          encoding:
+            expand: {style: deepObject, explode: true}
+    AddedLines:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/AddedLines"}
+          encoding:
+            lines: {style: deepObject, explode: true}
+            invoice_metadata: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+    ChangedLines:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/ChangedLines"}
+          encoding:
+            lines: {style: deepObject, explode: true}
+            invoice_metadata: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+    RemovedLines:
+      content:
+        application/x-www-form-urlencoded:
+          schema: {$ref: "#/components/schemas/RemovedLines"}
+          encoding:
+            lines: {style: deepObject, explode: true}
+            invoice_metadata: {style: deepObject, explode: true}
+            expand: {style: deepObject, explode: true}
+
+  responses:
+    Invoice:
+      description: Invoice.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Invoice"}}
+    InvoiceList:
+      description: Invoice list.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/InvoiceList"}}
+    InvoiceSearchResult:
+      description: Invoices that match.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/InvoiceSearchResult"}}
+    DeletedInvoice:
+      description: Deleted invoice.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/DeletedInvoice"}}
+    InvoiceLine:
+      description: Line of an invoice.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/InvoiceLine"}}
+    InvoiceLineList:
+      description: Lines of an invoice.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/InvoiceLineList"}}
+
+  schemas:
+    InvoiceId: {type: string, pattern: '^in_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    InvoiceLineId: {type: string, pattern: '^il_[0-9a-v]{3}[0-9A-Za-z]{14}[0-9]{1,9}$'}
+    InvoiceStatus: {type: string, enum: [draft, open, paid, uncollectible, void]}
+
+    NewInvoice:
+      description: It needs `customer` or `subscription`.
+      type: object
+      additionalProperties: false
+      properties:
+        customer: {$ref: "#/components/schemas/CustomerId"}
+        subscription: {$ref: "#/components/schemas/SubscriptionId"}
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        pending_invoice_items_behavior: {type: string, enum: [exclude, include]}
+        auto_advance: {type: boolean}
+        custom_fields:
+          anyOf:
+            - {$ref: "#/components/schemas/CustomerInvoiceFields"}
+            - {type: string, maxLength: 0}
+        default_payment_method:
+          anyOf: [{$ref: "#/components/schemas/PaymentMethodId"}, {type: string, maxLength: 0}]
+        default_tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        description: {type: string, maxLength: 1500}
+        discounts: {$ref: "#/components/schemas/DiscountSources"}
+        footer: {$ref: "#/components/schemas/Text"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        statement_descriptor: {type: string, maxLength: 22}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    InvoiceChange:
+      type: object
+      additionalProperties: false
+      properties:
+        auto_advance: {type: boolean}
+        custom_fields:
+          anyOf:
+            - {$ref: "#/components/schemas/CustomerInvoiceFields"}
+            - {type: string, maxLength: 0}
+        default_payment_method:
+          anyOf: [{$ref: "#/components/schemas/PaymentMethodId"}, {type: string, maxLength: 0}]
+        default_tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        description: {type: string, maxLength: 1500}
+        discounts: {$ref: "#/components/schemas/DiscountSources"}
+        footer: {$ref: "#/components/schemas/Text"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        statement_descriptor: {type: string, maxLength: 22}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    InvoicePreviewParameters:
+      type: object
+      additionalProperties: false
+      properties:
+        customer: {$ref: "#/components/schemas/CustomerId"}
+        subscription: {$ref: "#/components/schemas/SubscriptionId"}
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        discounts: {$ref: "#/components/schemas/DiscountSources"}
+        invoice_items: {$ref: "#/components/schemas/PreviewedItems"}
+        subscription_details: {$ref: "#/components/schemas/PreviewedSubscription"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    PreviewedItems:
+      type: array
+      maxItems: 250
+      items: {$ref: "#/components/schemas/PreviewedItem"}
+
+    PreviewedItem:
+      type: object
+      additionalProperties: false
+      properties:
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+        description: {type: string, maxLength: 500}
+        discountable: {type: boolean}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        period: {$ref: "#/components/schemas/BilledPeriodParameter"}
+        price: {$ref: "#/components/schemas/PriceId"}
+        price_data: {$ref: "#/components/schemas/OneTimePriceData"}
+        quantity: {type: integer, minimum: 0}
+        tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        unit_amount: {$ref: "#/components/schemas/SignedAmount"}
+        unit_amount_decimal: {$ref: "#/components/schemas/SignedDecimal"}
+
+    PreviewedSubscription:
+      description: Changes of the subscription, or without one the terms of a new one.
+      type: object
+      additionalProperties: false
+      properties:
+        billing_cycle_anchor:
+          anyOf:
+            - $ref: "#/components/schemas/AnchorReset"
+            - $ref: "#/components/schemas/BillingTime"
+        billing_mode:
+          type: object
+          additionalProperties: false
+          required: [type]
+          properties:
+            type: {type: string, enum: [classic, flexible]}
+        cancel_at: {$ref: "#/components/schemas/CancelAtParameter"}
+        cancel_at_period_end: {type: boolean}
+        cancel_now: {type: boolean}
+        default_tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        items:
+          type: array
+          maxItems: 40
+          items: {$ref: "#/components/schemas/ItemChangeParameter"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        proration_behavior: {$ref: "#/components/schemas/ProrationBehavior"}
+        proration_date: {$ref: "#/components/schemas/BillingTime"}
+        trial_end: {$ref: "#/components/schemas/TimeOrNow"}
+
+    InvoiceFinalization:
+      type: object
+      additionalProperties: false
+      properties:
+        auto_advance: {type: boolean}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    InvoicePaying:
+      type: object
+      additionalProperties: false
+      properties:
+        off_session: {type: boolean, default: true}
+        paid_out_of_band: {type: boolean}
+        payment_method: {$ref: "#/components/schemas/PaymentMethodId"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    InvoiceAction:
+      type: object
+      additionalProperties: false
+      properties:
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    AddedLines:
+      type: object
+      additionalProperties: false
+      required: [lines]
+      properties:
+        lines: {type: array, maxItems: 50, items: {$ref: "#/components/schemas/AddedLine"}}
+        invoice_metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    AddedLine:
+      type: object
+      additionalProperties: false
+      properties:
+        invoice_item: {$ref: "#/components/schemas/InvoiceItemId"}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+        description: {type: string, maxLength: 500}
+        discountable: {type: boolean}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        period: {$ref: "#/components/schemas/BilledPeriodParameter"}
+        price: {$ref: "#/components/schemas/PriceId"}
+        price_data: {$ref: "#/components/schemas/OneTimePriceData"}
+        pricing: {$ref: "#/components/schemas/PricingParameter"}
+        quantity: {type: integer, minimum: 0}
+        tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        unit_amount: {$ref: "#/components/schemas/SignedAmount"}
+        unit_amount_decimal: {$ref: "#/components/schemas/SignedDecimal"}
+
+    ChangedLines:
+      type: object
+      additionalProperties: false
+      required: [lines]
+      properties:
+        lines: {type: array, maxItems: 50, items: {$ref: "#/components/schemas/ChangedLine"}}
+        invoice_metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    ChangedLine:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id: {$ref: "#/components/schemas/InvoiceLineId"}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+        description: {type: string, maxLength: 500}
+        discountable: {type: boolean}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        period: {$ref: "#/components/schemas/BilledPeriodParameter"}
+        price: {$ref: "#/components/schemas/PriceId"}
+        price_data: {$ref: "#/components/schemas/OneTimePriceData"}
+        pricing: {$ref: "#/components/schemas/PricingParameter"}
+        quantity: {type: integer, minimum: 0}
+        tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        unit_amount: {$ref: "#/components/schemas/SignedAmount"}
+        unit_amount_decimal: {$ref: "#/components/schemas/SignedDecimal"}
+
+    RemovedLines:
+      type: object
+      additionalProperties: false
+      required: [lines]
+      properties:
+        lines: {type: array, maxItems: 50, items: {$ref: "#/components/schemas/RemovedLine"}}
+        invoice_metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/Expand"}
+
+    RemovedLine:
+      type: object
+      additionalProperties: false
+      required: [id, behavior]
+      properties:
+        id: {$ref: "#/components/schemas/InvoiceLineId"}
+        behavior: {type: string, enum: [delete, unassign]}
+
+    Invoice:
+      description: The members from `charge` to `total_tax_amounts` are those before `basil`.
+      type: object
+      additionalProperties: false
+      required: [object, amount_due, amount_overpaid, amount_paid, amount_paid_off_stripe,
+        amount_remaining, amount_shipping, attempt_count, attempted, auto_advance, automatic_tax,
+        automatically_finalizes_at, billing_reason, collection_method, created, currency,
+        custom_fields, customer, customer_address, customer_email, customer_name, customer_phone,
+        customer_shipping, customer_tax_exempt, customer_tax_ids, default_payment_method,
+        default_tax_rates, description, discounts, effective_at, ending_balance, footer,
+        hosted_invoice_url, issuer, lines, livemode, metadata, next_payment_attempt, number,
+        payment_settings, period_end, period_start, post_payment_credit_notes_amount,
+        pre_payment_credit_notes_amount, starting_balance, statement_descriptor, status,
+        status_transitions, subtotal, subtotal_excluding_tax, test_clock, total,
+        total_excluding_tax, total_discount_amounts, total_pretax_credit_amounts]
+      properties:
+        id:
+          description: A preview's begins with `upcoming_`, and `/upcoming` has none.
+          type: string
+        object: {type: string, enum: [invoice]}
+        amount_due: {type: integer, format: int64}
+        amount_overpaid: {type: integer, format: int64}
+        amount_paid: {type: integer, format: int64}
+        amount_paid_off_stripe: {type: integer, format: int64}
+        amount_remaining: {type: integer, format: int64}
+        amount_shipping: {type: integer, format: int64}
+        attempt_count: {type: integer, format: int64}
+        attempted: {type: boolean}
+        auto_advance: {type: boolean}
+        automatic_tax: {type: object}
+        automatically_finalizes_at: {$ref: "#/components/schemas/OptionalTime"}
+        billing_reason:
+          type: string
+          enum: [manual, subscription_create, subscription_cycle, subscription_update, upcoming]
+        collection_hold:
+          description: Only while a restore holds its collection. Stripe has no such member.
+          type: object
+          additionalProperties: false
+          required: [reason]
+          properties:
+            reason: {type: string, enum: [restore]}
+        collection_method: {type: string, enum: [charge_automatically]}
+        confirmation_secret:
+          description: From `basil` on, when expanded. Null for a caller that may not confirm.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [client_secret, type]
+          properties:
+            client_secret: {type: string}
+            type: {type: string, enum: [payment_intent]}
+        created: {$ref: "#/components/schemas/Time"}
+        currency: {$ref: "#/components/schemas/Currency"}
+        custom_fields:
+          type: [array, "null"]
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, value]
+            properties:
+              name: {type: string}
+              value: {type: string}
+        customer: {$ref: "#/components/schemas/ExpandableCustomer"}
+        customer_address: {anyOf: [{$ref: "#/components/schemas/Address"}, {type: "null"}]}
+        customer_email: {type: [string, "null"]}
+        customer_name: {type: [string, "null"]}
+        customer_phone: {type: [string, "null"]}
+        customer_shipping: {anyOf: [{$ref: "#/components/schemas/Shipping"}, {type: "null"}]}
+        customer_tax_exempt: {type: string, enum: [exempt, none, reverse]}
+        customer_tax_ids: {type: array, maxItems: 0, items: {type: object}}
+        default_payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
+        default_tax_rates: {type: array, items: {$ref: "#/components/schemas/TaxRate"}}
+        description: {type: [string, "null"]}
+        discounts:
+          type: array
+          items: {anyOf: [{type: string}, {$ref: "#/components/schemas/Discount"}]}
+        effective_at: {$ref: "#/components/schemas/OptionalTime"}
+        ending_balance: {type: [integer, "null"], format: int64}
+        footer: {type: [string, "null"]}
+        hosted_invoice_url:
+          description: Null for a draft, and for a caller that may not write invoices.
+          type: [string, "null"]
+        issuer: {type: object}
+        lines: {$ref: "#/components/schemas/InvoiceLineList"}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        next_payment_attempt: {$ref: "#/components/schemas/OptionalTime"}
+        number: {type: [string, "null"]}
+        parent:
+          description: From `basil` on.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [quote_details, subscription_details, type]
+          properties:
+            quote_details: {type: "null"}
+            subscription_details:
+              type: object
+              additionalProperties: false
+              required: [metadata, subscription]
+              properties:
+                metadata: {$ref: "#/components/schemas/Metadata"}
+                subscription: {anyOf: [{type: string}, {$ref: "#/components/schemas/Subscription"}]}
+            type: {type: string, enum: [subscription_details]}
+        payment_settings: {type: object}
+        payments:
+          description: From `basil` on, when expanded.
+          $ref: "#/components/schemas/InvoicePaymentList"
+        period_end: {$ref: "#/components/schemas/Time"}
+        period_start: {$ref: "#/components/schemas/Time"}
+        post_payment_credit_notes_amount: {type: integer, format: int64}
+        pre_payment_credit_notes_amount: {type: integer, format: int64}
+        starting_balance: {type: integer, format: int64}
+        statement_descriptor: {type: [string, "null"]}
+        status: {$ref: "#/components/schemas/InvoiceStatus"}
+        status_transitions:
+          type: object
+          additionalProperties: false
+          required: [finalized_at, marked_uncollectible_at, paid_at, voided_at]
+          properties:
+            finalized_at: {$ref: "#/components/schemas/OptionalTime"}
+            marked_uncollectible_at: {$ref: "#/components/schemas/OptionalTime"}
+            paid_at: {$ref: "#/components/schemas/OptionalTime"}
+            voided_at: {$ref: "#/components/schemas/OptionalTime"}
+        subtotal: {type: integer, format: int64}
+        subtotal_excluding_tax: {type: integer, format: int64}
+        test_clock: {anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/TestClock"}]}
+        total: {type: integer, format: int64}
+        total_excluding_tax: {type: integer, format: int64}
+        total_discount_amounts: {$ref: "#/components/schemas/DiscountShares"}
+        total_pretax_credit_amounts: {$ref: "#/components/schemas/DiscountShares"}
+        total_taxes: {description: From `basil` on., $ref: "#/components/schemas/TaxShares"}
+        charge: {anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/Charge"}]}
+        discount: {anyOf: [{$ref: "#/components/schemas/Discount"}, {type: "null"}]}
+        paid: {type: boolean}
+        paid_out_of_band: {type: boolean}
+        payment_intent:
+          anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/PaymentIntent"}]
+        subscription:
+          anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/Subscription"}]
+        subscription_details: {type: object}
+        tax: {type: [integer, "null"], format: int64}
+        total_tax_amounts: {$ref: "#/components/schemas/TaxShares"}
+        account_country: {type: "null"}
+        account_name: {type: "null"}
+        account_tax_ids: {type: "null"}
+        application: {type: "null"}
+        application_fee_amount: {type: "null"}
+        customer_account: {type: "null"}
+        default_source: {type: "null"}
+        due_date: {type: "null"}
+        from_invoice: {type: "null"}
+        invoice_pdf: {type: "null"}
+        last_finalization_error: {type: "null"}
+        latest_revision: {type: "null"}
+        on_behalf_of: {type: "null"}
+        quote: {type: "null"}
+        receipt_number: {type: "null"}
+        rendering: {type: "null"}
+        shipping_cost: {type: "null"}
+        shipping_details: {type: "null"}
+        transfer_data: {type: "null"}
+        webhooks_delivered_at: {type: "null"}
+
+    InvoiceLine:
+      description: The members from `plan` on are those before `basil`.
+      type: object
+      additionalProperties: false
+      required: [id, object, amount, currency, description, discountable, discounts, livemode,
+        metadata, period, quantity, invoice, discount_amounts, pretax_credit_amounts]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [line_item]}
+        amount: {type: integer, format: int64}
+        currency: {$ref: "#/components/schemas/Currency"}
+        description: {type: [string, "null"]}
+        discountable: {type: boolean}
+        discounts: {type: array, maxItems: 0, items: {type: string}}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        period: {$ref: "#/components/schemas/BilledPeriod"}
+        quantity: {type: integer, format: int64}
+        invoice: {type: [string, "null"]}
+        discount_amounts: {$ref: "#/components/schemas/DiscountShares"}
+        pretax_credit_amounts: {$ref: "#/components/schemas/DiscountShares"}
+        subtotal: {description: From `basil` on., type: integer, format: int64}
+        taxes: {description: From `basil` on., $ref: "#/components/schemas/TaxShares"}
+        parent: {description: From `basil` on., type: [object, "null"]}
+        pricing: {description: From `basil` on., type: object}
+        quantity_decimal: {description: From `basil` on., type: string}
+        plan: {anyOf: [{$ref: "#/components/schemas/Plan"}, {type: "null"}]}
+        price: {anyOf: [{$ref: "#/components/schemas/Price"}, {type: "null"}]}
+        subscription:
+          anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/Subscription"}]
+        subscription_item: {type: string}
+        amount_excluding_tax: {type: integer, format: int64}
+        invoice_item: {type: string}
+        proration: {type: boolean}
+        proration_details: {type: object}
+        tax_amounts: {$ref: "#/components/schemas/TaxShares"}
+        tax_rates: {type: array, items: {$ref: "#/components/schemas/TaxRate"}}
+        type: {type: string, enum: [invoiceitem, subscription]}
+        unit_amount_excluding_tax: {type: [string, "null"]}
+
+    DiscountShares:
+      type: array
+      items:
+        type: object
+        additionalProperties: false
+        required: [amount, discount]
+        properties:
+          amount: {type: integer, format: int64}
+          discount: {anyOf: [{type: string}, {$ref: "#/components/schemas/Discount"}]}
+          type: {type: string, enum: [discount]}
+
+    TaxShares:
+      type: array
+      items:
+        type: object
+        additionalProperties: false
+        required: [amount, taxability_reason, taxable_amount]
+        properties:
+          amount: {type: integer, format: int64}
+          taxability_reason: {type: string, enum: [customer_exempt, not_available, reverse_charge]}
+          taxable_amount: {type: integer, format: int64}
+          tax_behavior: {type: string, enum: [exclusive, inclusive]}
+          tax_rate_details: {type: object}
+          type: {type: string, enum: [tax_rate_details]}
+          inclusive: {description: Before `basil`., type: boolean}
+          tax_rate: {anyOf: [{type: string}, {$ref: "#/components/schemas/TaxRate"}]}
+
+    ExpandableInvoice:
+      anyOf:
+        - {type: [string, "null"]}
+        - $ref: "#/components/schemas/Invoice"
+        - $ref: "#/components/schemas/DeletedInvoice"
+
+    InvoiceList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/Invoice"}}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    InvoiceLineList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/InvoiceLine"}}
+        has_more: {type: boolean}
+        total_count: {description: Only within an invoice., type: integer}
+        url: {type: string}
+
+    InvoiceSearchResult:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, next_page, url]
+      properties:
+        object: {type: string, enum: [search_result]}
+        data: {type: array, items: {$ref: "#/components/schemas/Invoice"}}
+        has_more: {type: boolean}
+        next_page: {type: [string, "null"]}
+        total_count: {description: Only when expanded., type: integer, maximum: 10000}
+        url: {type: string}
+
+    DeletedInvoice:
+      type: object
+      additionalProperties: false
+      required: [id, object, deleted]
+      properties:
+        id: {$ref: "#/components/schemas/InvoiceId"}
+        object: {type: string, enum: [invoice]}
+        deleted: {type: boolean, enum: [true]}
