@@ -235,6 +235,8 @@ def company(route: str, sent: str) -> Form:
     if sent.startswith("after_completion["):
         kind = "redirect" if "[redirect]" in sent else "hosted_confirmation"
         found |= {"after_completion[type]": kind}
+    if sent.startswith("line_items[0][price_data][recurring]"):
+        found |= {"line_items[0][price_data][recurring][interval]": "month"}
     if sent.startswith("custom_fields["):
         kind = next((it for it in ("dropdown", "numeric") if f"[{it}]" in sent), "text")
         field = form(f"key=a label[type]=custom label[custom]=A type={kind}")

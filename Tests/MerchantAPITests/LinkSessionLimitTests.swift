@@ -39,7 +39,9 @@ struct LinkSessionLimitTests {
         ).get()
         var paid = CheckoutView(
             .session(
-                try #require(tried.following(.succeeded(.unknown, lastFour: "", isCaptured: true))))
+                try #require(
+                    tried.following(
+                        .succeeded(.unknown, lastFour: "", isCaptured: true), at: tried.created)))
         )
         paid.attempt = PayerAttempt(wallet.instrument)
         world.gateway.reply(QueryReply.checkout(paid))

@@ -38,8 +38,10 @@ struct CheckoutTests {
     func debit() throws {
         #expect(session.endingDebit(Self.paid) == nil)
         #expect(session.expiring(.debiting) == .failure(.notOpen))
-        let waiting = try #require(session.following(.debiting))
-        #expect(waiting.following(.debiting) == nil && waiting.endingDebit(.debiting) == nil)
+        let waiting = try #require(session.following(.debiting, at: session.created))
+        #expect(
+            waiting.following(.debiting, at: waiting.created) == nil
+                && waiting.endingDebit(.debiting) == nil)
         let (paid, success) = try #require(waiting.endingDebit(Self.paid))
         #expect(paid.status == .complete(isCaptured: true) && success == .sessionPaymentSucceeded)
         let (unpaid, failure) = try #require(waiting.endingDebit(.declined(.accountClosed)))
@@ -70,26 +72,27 @@ struct CheckoutTests {
     @Test("a session expires only while no money can move, and ends once")
     func ends() throws {
         for progress in Self.unpaid {
-            #expect(session.following(progress) == nil)
+            #expect(session.following(progress, at: session.created) == nil)
             #expect(try session.expiring(progress).get().status == .expired)
         }
         #expect(session.expiring(.processing) == .failure(.attemptUnderWay))
         #expect(session.expiring(Self.held) == .failure(.notOpen))
-        let complete = try #require(session.following(Self.paid))
+        let complete = try #require(session.following(Self.paid, at: session.created))
         for ended in [complete, try session.expiring(.untried).get()] {
             #expect(admit(ended, "a") == .failure(.notOpen))
             #expect(ended.expiring(.untried) == .failure(.notOpen))
-            #expect(ended.following(Self.paid) == nil)
+            #expect(ended.following(Self.paid, at: ended.created) == nil)
             #expect(ended.header.outlivesRestore)
         }
     }
 
     @Test("a hold completes a session, and its capture pays it")
     func hold() throws {
-        let held = try #require(session.following(CheckoutProgress(Walk.authorized.payment)))
+        let held = try #require(
+            session.following(CheckoutProgress(Walk.authorized.payment), at: session.created))
         #expect(held.status == .complete(isCaptured: false))
-        #expect(held.following(Self.held) == nil)
-        let paid = held.following(CheckoutProgress(Walk.paid.payment))
+        #expect(held.following(Self.held, at: held.created) == nil)
+        let paid = held.following(CheckoutProgress(Walk.paid.payment), at: held.created)
         #expect(paid?.status == .complete(isCaptured: true))
     }
 
@@ -132,7 +135,7 @@ struct CheckoutTests {
     func coding() throws {
         let tried = try admit(session, "a").get()
         let states = [
-            session, tried, tried.erased, tried.following(Self.held)!,
+            session, tried, tried.erased, tried.following(Self.held, at: tried.created)!,
             try tried.expiring(.untried).get(),
         ]
         for state in states { #expect(try CheckoutSession(encoded: state.encoded) == state) }

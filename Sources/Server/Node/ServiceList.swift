@@ -45,6 +45,7 @@ struct ServiceList: ServiceSource {
             ExpiryService(shard),
             SetupService(shard),
             InvoicingService(shard),
+            SubscriberService(shard),
             LakeService(shard),
             FilingService(shard),
             ModelService(shard),

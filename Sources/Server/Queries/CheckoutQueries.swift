@@ -14,6 +14,11 @@ extension Replica where Machine == GatewayMachine {
         case .view(let subject):
             guard let record = await record(subject, of: owner) else { return .object(nil) }
             return .checkout(await view(of: record))
+        case .viewWithCode(let subject, let code):
+            guard let record = await record(subject, of: owner) else { return .object(nil) }
+            var view = await view(of: record)
+            if record.terms.subscription?.allowsCodes == true { view.unusedCode = code }
+            return .checkout(view)
         case .list(let page): return await answer(page, of: owner, scan)
         case .withLines(let stem): return await answer(withLines: stem, of: owner, scan)
         }
@@ -129,6 +134,7 @@ extension CheckoutRecord {
         page.status = CheckoutPage.Status(self)
         if case .session(let session) = self {
             (page.customer, page.link) = (session.terms.customer, session.link)
+            page.subscription = session.subscribed?.subscription
             page.email = session.payer.email ?? session.terms.email
         }
         return page.filters + ListFilter.ofLines(lineStem)
@@ -146,6 +152,7 @@ extension CheckoutPage {
         ListFilter.all([
             "status": status?.rawValue, "customer": customer?.description,
             "payment_link": link?.stem.text, "email": email,
+            "subscription": subscription?.description,
         ])
     }
 

@@ -37,6 +37,7 @@ public struct PaymentLink: Hashable, Sendable {
         next.terms.metadata = update.metadata.applied(to: terms.metadata)
         next.terms.questions = update.questions.applied(to: terms.questions)
         if next.terms.questions != terms.questions { next.terms.revision += 1 }
+        next.terms.subscription = terms.subscription.map { update.subscription.applied(to: $0) }
         if let kinds = update.methods {
             let options = terms.methods?.options ?? MethodTerms.Options()
             next.terms.methods = MethodTerms(kinds: kinds, options: options).unlessPlain
@@ -48,7 +49,16 @@ public struct PaymentLink: Hashable, Sendable {
     /// The same version, with other words and pictures for its lines.
     public func showing(_ items: [LineItem]) -> PaymentLink {
         var copy = self
-        if let payment = terms.payment { copy.terms.purpose = .payment(payment, items) }
+        if case .payment(let payment, _) = terms.purpose {
+            copy.terms.purpose = .payment(payment, items)
+        }
+        return copy
+    }
+
+    /// The same version, with the present amounts of its subscription.
+    public func showing(_ quote: SubscriptionQuote) -> PaymentLink {
+        var copy = self
+        copy.terms = terms.with(quote)
         return copy
     }
 }
@@ -60,6 +70,8 @@ public struct PaymentLinkUpdate: Hashable, Sendable {
     public var questions = QuestionsUpdate()
     /// Empty for automatic ones. From version 12 on.
     public var methods: [Instrument.Kind]?
+    /// Without effect on the link of a single payment. From version 23 on.
+    public var subscription = SubscriptionOrderUpdate()
 
     public init() {}
 }
@@ -154,6 +166,7 @@ extension PaymentLink: BinaryCodable {
 
 extension PaymentLinkUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(subscription == SubscriptionOrderUpdate() ? nil : subscription)
         writer.writeRegionalPrefix(methods)
         if questions != QuestionsUpdate() {
             writer.fields(ByteWriter.checkoutDetailsTag, questions)
@@ -162,6 +175,9 @@ extension PaymentLinkUpdate: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        if let update = try reader.readBillingPrefix(SubscriptionOrderUpdate.self) {
+            subscription = update
+        }
         methods = try reader.readRegionalPrefix([Instrument.Kind].self)
         if reader.hasCheckoutDetails() { questions = try reader.field() }
         isActive = try reader.field()

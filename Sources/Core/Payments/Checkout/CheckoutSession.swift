@@ -15,6 +15,12 @@ public import Primitives
 //  complete  its debit is paid, or failed   complete  endingDebit
 //  open      expire, no attempt under way   expired   expiring
 //
+// A session that sells a subscription is `subscribing` before it is complete:
+//
+//  open         the page's form, before its card  open         revised
+//  open         any input that would complete it  subscribing  the same
+//  subscribing  its subscription is created       complete     subscribed
+//
 // A session has one intent for life, and every card is an attempt of that intent. An intent
 // succeeds at most once, and so a session is paid at most once.
 
@@ -99,6 +105,24 @@ public enum CheckoutProgress: Hashable, Sendable {
         }
     }
 
+    /// Whether it completes an open session.
+    public var isFinished: Bool {
+        switch self {
+        case .debiting, .succeeded: true
+        case .untried, .declined, .notAuthenticated, .challenged, .atProcessor, .processing,
+            .canceled:
+            false
+        }
+    }
+
+    /// Whether the payer may begin with another card, or at another price.
+    public var isIdle: Bool {
+        switch self {
+        case .untried, .declined, .notAuthenticated: true
+        case .challenged, .atProcessor, .processing, .debiting, .succeeded, .canceled: false
+        }
+    }
+
     private static func paid(with method: PaymentMethodSnapshot, isCaptured: Bool) -> Self {
         let instrument = method.instrument
         return .succeeded(instrument.brand, lastFour: instrument.lastFour, isCaptured: isCaptured)
@@ -110,6 +134,9 @@ public struct CheckoutSession: Hashable, Sendable {
         case open
         case complete(isCaptured: Bool)
         case expired
+        /// Its payer has done everything, and the next entry creates its subscription. Merchants
+        /// still see it as open. From version 23 of the cluster on.
+        case subscribing(since: Timestamp, isCaptured: Bool)
     }
 
     public let id: SessionID
@@ -163,6 +190,7 @@ public struct CheckoutSession: Hashable, Sendable {
         details.customer = terms.customer
         details.session = id
         details.methods = terms.methods
+        details.invoice = terms.subscription?.agreement?.invoice
         details.shipping = answers.shipping ?? details.shipping
         return PaymentTerms(
             amount: old.amount, capture: old.capture, description: old.description,
@@ -239,7 +267,7 @@ public struct CheckoutSession: Hashable, Sendable {
         next.form = form
         // No bank is asked about a mandate: its setup succeeds in the same entry.
         if setup != nil, card.instrument.regional != nil {
-            next.status = .complete(isCaptured: false)
+            next.status = finish(isCaptured: false, at: now)
         }
         next.terms.customer = customer
         return .success(next)
@@ -254,7 +282,7 @@ public struct CheckoutSession: Hashable, Sendable {
         guard terms.isFree else { return .failure(.formOutdated) }
         var next = self
         if !isNew { next.version += 1 }
-        next.status = .complete(isCaptured: false)
+        next.status = finish(isCaptured: false, at: now)
         (next.payer, next.answers) = (payer, answers)
         if terms.customer == nil { next.terms.createsCustomer = true }
         next.terms.customer = customer
@@ -263,7 +291,9 @@ public struct CheckoutSession: Hashable, Sendable {
 
     /// The reason why its lines cannot change: a customer may have agreed to their sum.
     public func refusalOfNewLines(_ progress: CheckoutProgress) -> CheckoutRefusal? {
-        guard status == .open, terms.payment != nil else { return .notOpen }
+        guard status == .open, terms.payment != nil, terms.subscription == nil else {
+            return .notOpen
+        }
         switch progress {
         case .untried, .declined, .notAuthenticated: return nil
         case .challenged, .atProcessor, .processing: return .attemptUnderWay
@@ -306,7 +336,7 @@ public struct CheckoutSession: Hashable, Sendable {
     }
 
     /// The state after its intent's success or debit, or a failed capture; nil for no change.
-    public func following(_ progress: CheckoutProgress) -> CheckoutSession? {
+    public func following(_ progress: CheckoutProgress, at now: Timestamp) -> CheckoutSession? {
         let isCaptured: Bool
         switch (progress, status) {
         case (.succeeded(_, _, let hasMoney), .open), (.succeeded(_, _, let hasMoney), .complete):
@@ -316,6 +346,7 @@ public struct CheckoutSession: Hashable, Sendable {
         case (.canceled, .complete): isCaptured = false
         default: return nil
         }
+        if status == .open { return with(finish(isCaptured: isCaptured, at: now)) }
         return status == .complete(isCaptured: isCaptured)
             ? nil : with(.complete(isCaptured: isCaptured))
     }
@@ -345,6 +376,60 @@ public struct CheckoutSession: Hashable, Sendable {
         }
     }
 
+    private func finish(isCaptured: Bool, at now: Timestamp) -> Status {
+        terms.subscription == nil
+            ? .complete(isCaptured: isCaptured) : .subscribing(since: now, isCaptured: isCaptured)
+    }
+
+    /// The event of a version that is no longer open; nil while its subscription is missing.
+    public var completionEvent: EventType? { isSubscribing ? nil : .sessionCompleted }
+
+    public var isSubscribing: Bool { if case .subscribing = status { true } else { false } }
+
+    /// The ids of its subscription and first invoice, once both exist.
+    public var subscribed: SubscriptionOrder.Agreement? {
+        if case .complete = status { terms.subscription?.agreement } else { nil }
+    }
+
+    /// The same version, with the present amounts of its subscription.
+    public func showing(_ quote: SubscriptionQuote) -> CheckoutSession {
+        var copy = self
+        copy.terms = terms.with(quote)
+        return copy
+    }
+
+    /// The state with other amounts or another hold, for which earlier forms do not pay.
+    ///
+    /// - Parameter isNew: whether it is committed with the creation.
+    public func revised(
+        _ quote: SubscriptionQuote, _ agreement: SubscriptionOrder.Agreement, isNew: Bool = false
+    ) -> CheckoutSession {
+        var next = showing(quote)
+        next.terms.subscription?.agreement = agreement
+        next.terms.revision += 1
+        if !isNew { next.version += 1 }
+        return next
+    }
+
+    /// The state in the entry that creates its subscription, which keeps the redemption.
+    public func subscribed(isCaptured: Bool, discount: Discount?) -> CheckoutSession {
+        var next = with(.complete(isCaptured: isCaptured))
+        next.terms.subscription?.agreement?.heldUntil = nil
+        next.terms.subscription?.agreement?.discount = discount
+        return next
+    }
+
+    /// The time at which it expires, gives a redemption back, or gets its subscription.
+    private var due: Timestamp? {
+        let heldUntil = terms.subscription?.agreement?.heldUntil
+        switch status {
+        case .open: return min(expires, heldUntil ?? expires)
+        case .subscribing(let since, _): return since
+        case .expired: return heldUntil == nil ? nil : created
+        case .complete: return nil
+        }
+    }
+
     private func with(_ status: Status) -> CheckoutSession {
         var next = self
         next.version += 1
@@ -364,6 +449,15 @@ public struct CheckoutSession: Hashable, Sendable {
 }
 
 extension Payment {
+    /// The invoice that it pays. That of a session's payment exists only once that has money.
+    public var shownInvoice: InvoiceID? {
+        guard let invoice = terms.details.invoice else { return nil }
+        let hasInvoice =
+            terms.details.session == nil || CheckoutProgress(self).isFinished
+            || attempts.contains { $0.presence.regional?.mandate != nil }
+        return hasInvoice ? invoice : nil
+    }
+
     /// From the acceptance of a debit to its end, also while the bank is asked about it.
     fileprivate var isDebiting: Bool {
         guard case .processing(let number) = status else { return false }
@@ -435,6 +529,7 @@ extension CheckoutSession: BinaryCodable {
         case .open: writer.fields(0)
         case .complete(let isCaptured): writer.fields(1, isCaptured)
         case .expired: writer.fields(2)
+        case .subscribing(let since, let isCaptured): writer.fields(3, since, isCaptured)
         }
         writer.fields(terms, cards, payer)
         writer.fields(form, isErased)
@@ -454,6 +549,7 @@ extension CheckoutSession: BinaryCodable {
         case 0: status = .open
         case 1: status = .complete(isCaptured: try reader.field())
         case 2: status = .expired
+        case 3: status = .subscribing(since: try reader.field(), isCaptured: try reader.field())
         default: throw .invalid(what: "status of a session", offset: start)
         }
         terms = try reader.field()
@@ -472,19 +568,20 @@ extension CheckoutSession: StoredRecord {
         self = found
     }
 
-    /// A session that has ended outlives a restore, as its page would take money again.
+    /// A session that has ended outlives a restore, as its page would take money again. One with
+    /// a subscription does so as `subscribing`, so that the restored shard creates that too.
     public var header: RecordHeader {
         RecordHeader(
             stem: id.stem, owner: owner, created: created, version: version,
-            metadata: terms.metadata, outlivesRestore: status != .open,
+            metadata: terms.metadata, outlivesRestore: status != .open && subscribed == nil,
             person: DataSubject(
                 customer: terms.customer, objects: [id.stem, intent] + cards.map { $0.stem }),
-            due: status == .open ? expires : nil)
+            due: due)
     }
 
     public var aging: Aging {
         Aging(
-            followsTestClock: true, isUnfinished: status == .open,
+            followsTestClock: true, isUnfinished: due != nil,
             payment: setup == nil ? PaymentID(stem: intent) : nil)
     }
     public var label: String { "session \(id.text(isLive: owner.isLive))" }

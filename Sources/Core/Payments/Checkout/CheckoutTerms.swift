@@ -55,7 +55,7 @@ public struct LineItem: Hashable, Sendable {
 /// The merchant's terms for the page on which a customer pays, or leaves a card.
 public struct CheckoutTerms: Hashable, Sendable {
     public enum Purpose: Hashable, Sendable {
-        /// The amount is the sum of the lines.
+        /// The amount is the sum of the lines; for a subscription, the amount that is due first.
         case payment(PaymentTerms, [LineItem])
         case setup(description: String?, Metadata, Currency?)
     }
@@ -63,6 +63,8 @@ public struct CheckoutTerms: Hashable, Sendable {
     /// The word on the page's button.
     public enum Submit: String, Sendable, CaseIterable, BinaryCodable {
         case auto, pay, book, donate
+        /// From version 23 of the cluster on.
+        case subscribe
     }
 
     /// A part of a customer that the page's entries can replace.
@@ -97,15 +99,18 @@ public struct CheckoutTerms: Hashable, Sendable {
     public var methods: MethodTerms?
     /// The parameter `customer_update`. From version 18 on.
     public var updatedParts: [CustomerPart] = []
+    /// From version 23 on.
+    public var subscription: SubscriptionOrder?
 
     public init(_ purpose: Purpose, origin: String) {
         self.purpose = purpose
         self.origin = origin
     }
 
-    /// Nil for a setup.
+    /// Nil for a setup, also for that of a subscription that costs nothing yet.
     public var payment: PaymentTerms? {
-        if case .payment(let terms, _) = purpose { terms } else { nil }
+        guard case .payment(let terms, _) = purpose else { return nil }
+        return terms.amount.minorUnits == 0 && subscription?.alwaysSavesMethod == true ? nil : terms
     }
 
     public var currency: Currency? {
@@ -129,10 +134,22 @@ public struct CheckoutTerms: Hashable, Sendable {
     }
 
     public func with(_ order: Order) -> CheckoutTerms {
-        guard let payment else { return self }
+        with(order.items, costing: order.total)
+    }
+
+    /// The terms of a subscription, with a payment of the amount that the quote makes due.
+    public func with(_ quote: SubscriptionQuote) -> CheckoutTerms {
+        guard let currency else { return self }
+        var next = with(items, costing: Money(minorUnits: quote.due, currency: currency))
+        next.subscription?.quote = quote
+        return next
+    }
+
+    private func with(_ items: [LineItem], costing total: Money) -> CheckoutTerms {
+        guard case .payment(let payment, _) = purpose else { return self }
         var (next, update) = (self, PaymentUpdate())
-        update.amount = order.total
-        next.purpose = .payment(update.applied(to: payment, payment.details.judgement), order.items)
+        update.amount = total
+        next.purpose = .payment(update.applied(to: payment, payment.details.judgement), items)
         return next
     }
 
@@ -148,6 +165,7 @@ public struct CheckoutTerms: Hashable, Sendable {
         copy.submit = submit
         copy.startsIntent = startsIntent
         copy.methods = methods
+        copy.subscription = subscription?.erased
         return copy
     }
 }
@@ -176,6 +194,7 @@ extension CheckoutTerms {
             texts = texts.with(own.with("options", options), under: "custom_fields")
         }
         return texts.with(metadata).with(payment?.texts, under: "payment_intent_data")
+            .with(subscription?.texts, under: "subscription_data")
     }
 }
 
@@ -213,6 +232,7 @@ extension LineItem: BinaryCodable {
 
 extension CheckoutTerms: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(subscription)
         writer.writeShopPrefix(updatedParts.isEmpty ? nil : updatedParts)
         writer.writeRegionalPrefix(methods)
         if hasDetails { writer.fields(ByteWriter.checkoutDetailsTag) }
@@ -231,6 +251,7 @@ extension CheckoutTerms: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
+        subscription = try reader.readBillingPrefix(SubscriptionOrder.self)
         updatedParts = try reader.readShopPrefix([CustomerPart].self) ?? []
         methods = try reader.readRegionalPrefix(MethodTerms.self)
         let hasDetails = reader.hasCheckoutDetails()
@@ -252,7 +273,10 @@ extension CheckoutTerms: BinaryCodable {
         cancelURL = try reader.field()
         confirmation = try reader.field()
         origin = try reader.field()
-        guard items.count <= LineItem.countMax, payment?.metadata.isWithinLimits ?? true else {
+        let counts = subscription.map { [$0.lines.count, $0.quote.lines.count] } ?? []
+        guard items.count <= LineItem.countMax, payment?.metadata.isWithinLimits ?? true,
+            counts.allSatisfy({ $0 == items.count })
+        else {
             throw .invalid(what: "order of a checkout", offset: start)
         }
         guard hasDetails else { return }

@@ -15,6 +15,8 @@ public struct OrderDraft: Hashable, Sendable {
         public var source: Source?
         public var quantity: Int64?
         public var metadata = MetadataUpdate.none
+        /// From version 23 of the cluster on.
+        public var billing = LineBilling()
 
         public init() {}
     }
@@ -40,6 +42,8 @@ public struct OrderRefusal: Error, Hashable, Sendable {
         /// The total is above zero, and cannot be charged.
         case total
         case tooLarge
+        /// The order of a single payment has a recurring price. From version 23 on.
+        case recurring
     }
 
     public let reason: Reason
@@ -67,7 +71,7 @@ public struct Order: Hashable, Sendable {
     ///   - old: the session whose lines are replaced.
     public init(
         _ draft: OrderDraft, prices: [Price] = [], products: [Product] = [],
-        replacing old: CheckoutSession? = nil
+        replacing old: CheckoutSession? = nil, isOfSubscription: Bool = false
     ) throws(OrderRefusal) {
         var currency = old?.terms.payment?.amount.currency ?? draft.currency
         var items: [LineItem] = []
@@ -82,6 +86,10 @@ public struct Order: Hashable, Sendable {
                 guard item.unitAmount % own.amountStep == 0 else {
                     let unit = Money(minorUnits: item.unitAmount, currency: own)
                     throw OrderRefusal(.fraction, at: place, unit)
+                }
+                let price = prices.first { source == .price($0.id) }
+                guard isOfSubscription || price?.recurring == nil else {
+                    throw OrderRefusal(.recurring, at: place)
                 }
                 currency = own
             } else if let kept {
@@ -165,11 +173,13 @@ extension OrderDraft.Source: BinaryCodable {
 
 extension OrderDraft.Line: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(billing == LineBilling() ? nil : billing)
         writer.fields(id, source, quantity, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
+        billing = try reader.readBillingPrefix(LineBilling.self) ?? LineBilling()
         id = try reader.field()
         source = try reader.field()
         quantity = try reader.field()

@@ -1,7 +1,7 @@
 import Cluster
 import Environment
 import Links
-import Payments
+package import Payments
 import Primitives
 
 // Sessions and links.
@@ -27,6 +27,8 @@ extension CheckoutCommand {
             await context.commit(CreateLink(terms: terms, inactiveMessage: message, order: order))
         case .updateLink(let id, let update):
             await context.commit(UpdateLink(id: id, update: update))
+        case .subscribe(let command):
+            await context.shard.subscriber?.run(command, in: context) ?? .failure(.unavailable)
         case .pay(let form, let card):
             try await FormParticipant(form: form).pay(with: card, request, key, in: context)
         }
@@ -64,7 +66,9 @@ struct UpdateLink: RecordCommand {
         }
         let next = link.applying(update)
         if update.methods != nil { try next.terms.checkMethods(in: context) }
-        guard next.terms.metadata.isWithinLimits else { throw .metadataTooLarge }
+        guard next.terms.metadata.isWithinLimits,
+            next.terms.subscription?.metadata.isWithinLimits ?? true
+        else { throw .metadataTooLarge }
         let record = MerchantRecord.checkout(.link(next))
         return .commit(
             next == link ? [] : [.recordChanged(record, told: .linkUpdated)], showing: record)
@@ -81,7 +85,7 @@ extension CheckoutTerms {
     }
 
     /// The merchant hears at once of a named method that no customer could use.
-    func checkMethods(in context: CommandContext) throws(Refusal) {
+    package func checkMethods(in context: CommandContext) throws(Refusal) {
         guard let kinds = methods?.kinds else { return }
         context.shard.host.noteInUse(.regionalMethods)
         if let refusal = CheckoutMethods(of: self).refusal { throw .object(.method(refusal)) }

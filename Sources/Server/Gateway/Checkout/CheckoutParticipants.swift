@@ -22,6 +22,12 @@ struct SessionParticipant: PaymentParticipant {
     ) async -> Objection? {
         guard !(order.participant is FormParticipant), let session = payment.terms.details.session
         else { return nil }
+        // From then on it is the payment of an invoice, whose debit may fail and be retried.
+        if payment.terms.details.invoice != nil,
+            await shard.replica.session(session)?.subscribed != nil
+        {
+            return nil
+        }
         if order.command.bypassesSession(of: payment) {
             return .refusal(.checkout(.intentOfSession))
         }
@@ -98,7 +104,7 @@ struct FormParticipant: PaymentParticipant {
     }
 
     /// Adds the session's facts, and with the first card its payment. A payment that exists gets
-    /// the form's shipping address and customer.
+    /// the form's shipping address, customer and amount.
     func prepare(_ order: inout PaymentOrder, in shard: ShardGateway) async throws(Refusal) {
         guard case .confirm(let card?, _, _) = order.command else { throw .methodMissing }
         let owner = order.owner
@@ -108,8 +114,13 @@ struct FormParticipant: PaymentParticipant {
         _ = await shard.untilLinkIsUsable(for: needs, deadline: order.deadline)
         let payment = await shard.replica.payment(order.payment)
         let session = try await shard.sessions.admit(form, card, of: owner, &order.facts)
+        // A subscription begins only with a card that its issuer has accepted.
+        if session.terms.subscription != nil { order.deferral = .forbidden }
         if let payment {
             var update = PaymentUpdate()
+            if let due = session.terms.payment?.amount, due != payment.terms.amount {
+                update.amount = due
+            }
             if let shipping = form.answers.shipping { update.shipping = .set(shipping) }
             if payment.terms.details.customer != session.terms.customer {
                 update.customer = .set(session.terms.customer)

@@ -6,8 +6,9 @@ import Primitives
 // its products.
 
 extension Replica where Machine == GatewayMachine {
-    func order(
-        _ draft: OrderDraft, of owner: MerchantMode, replacing old: CheckoutSession? = nil
+    package func order(
+        _ draft: OrderDraft, of owner: MerchantMode, replacing old: CheckoutSession? = nil,
+        isOfSubscription: Bool = false
     ) async -> Result<Order, Refusal> {
         var (prices, products) = ([Price](), [Product]())
         for line in draft.lines {
@@ -20,7 +21,10 @@ extension Replica where Machine == GatewayMachine {
             if let named, let product = await product(named, of: owner) { products.append(product) }
         }
         do {
-            return .success(try Order(draft, prices: prices, products: products, replacing: old))
+            return .success(
+                try Order(
+                    draft, prices: prices, products: products, replacing: old,
+                    isOfSubscription: isOfSubscription))
         } catch {
             return .failure(.object(.order(error)))
         }

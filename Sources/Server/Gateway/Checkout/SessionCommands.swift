@@ -26,16 +26,7 @@ struct CreateSession: RecordCommand {
             session = session.prefilled(from: customer)
         }
         var facts = [session.fact(told: nil)]
-        if case .setup(let description, let metadata, _) = terms.purpose {
-            var creation = SetupCreated(
-                id: SetupIntentID(stem: session.intent), merchant: owner.merchant,
-                isLive: owner.isLive, at: shard.clock.nextStamp(), isForOffSession: true,
-                customer: terms.customer, description: description, metadata: metadata,
-                clientSecret: Base62.random(25, from: shard.random), method: nil)
-            creation.session = id
-            creation.methods = terms.methods
-            facts.append(.recordChanged(.setupIntent(SetupIntent(creation)), told: .setupCreated))
-        }
+        if session.setup != nil { facts.append(shard.sessions.newSetup(of: session)) }
         if terms.startsIntent, let creation = shard.sessions.newPayment(of: session) {
             if case .failure(let refusal) = Payment.decideCreate(creation) { throw refusal }
             facts.append(
@@ -97,16 +88,16 @@ struct ExpireSession: RecordCommand {
         let (shard, session) = (context.shard, try await context.session(id))
         let progress: CheckoutProgress
         var facts: [ShardEvent] = []
-        if let setup = session.setup {
-            guard let intent = await shard.replica.setupIntent(setup) else {
-                return .reply(.failure(.unavailable))
-            }
+        if let setup = session.setup, let intent = await shard.replica.setupIntent(setup) {
             progress = CheckoutProgress(intent)
             let decision = await shard.decider.decide(intent, .cancel(reason: .abandoned))
             if case .success(let events) = decision {
                 let canceled = MerchantRecord.setupIntent(intent.committing(events))
                 facts = [.recordChanged(canceled, told: .setupCanceled)]
             }
+        } else if session.setup != nil, session.terms.subscription == nil {
+            // Only the setup of a subscription begins with the first form.
+            return .reply(.failure(.unavailable))
         } else {
             let payment = await shard.replica.payment(PaymentID(stem: session.intent))
             progress = CheckoutProgress(payment)

@@ -2,7 +2,7 @@ package import Cluster
 import Environment
 import Links
 package import Payments
-import Primitives
+package import Primitives
 
 /// The steps of a session that payments and setups share. Callers hold the lane of its intent.
 package struct SessionSteps {
@@ -11,7 +11,7 @@ package struct SessionSteps {
     private var clock: ShardClock { shard.clock }
 
     /// - Parameter expires: by the merchant's clock, which the test clock may be ahead of.
-    func newSession(
+    package func newSession(
         _ id: SessionID, _ terms: CheckoutTerms, expires: Timestamp?, link: PaymentLinkID?,
         of owner: MerchantMode
     ) -> CheckoutSession {
@@ -24,13 +24,30 @@ package struct SessionSteps {
     }
 
     /// The terms with the methods that a new session has for life.
-    func withFixedMethods(_ terms: CheckoutTerms, of owner: MerchantMode) async -> CheckoutTerms {
+    package func withFixedMethods(_ terms: CheckoutTerms, of owner: MerchantMode) async
+        -> CheckoutTerms
+    {
         let methods = CheckoutMethods(of: terms)
         guard methods.areAutomatic else { return terms }
         let served = shard.routing.directory.offer(to: owner.merchant, isLive: owner.isLive).methods
         guard served != [.card] else { return methods.fixed(among: served) }
         let enabled = await replica.methodConfiguration(of: owner).enabled
         return methods.fixed(among: MethodOffer(enabled: enabled, served: served).available)
+    }
+
+    /// The fact that creates a session's setup intent.
+    package func newSetup(of session: CheckoutSession) -> ShardEvent {
+        var (description, metadata) = (String?.none, Metadata())
+        if case .setup(let text, let own, _) = session.terms.purpose {
+            (description, metadata) = (text, own)
+        }
+        var creation = SetupCreated(
+            id: SetupIntentID(stem: session.intent), merchant: session.owner.merchant,
+            isLive: session.owner.isLive, at: clock.nextStamp(), isForOffSession: true,
+            customer: session.terms.customer, description: description, metadata: metadata,
+            clientSecret: Base62.random(25, from: shard.random), method: nil)
+        (creation.session, creation.methods) = (session.id, session.terms.methods)
+        return .recordChanged(.setupIntent(SetupIntent(creation)), told: .setupCreated)
     }
 
     /// Nil for a setup.
@@ -112,7 +129,7 @@ package struct SessionSteps {
         {
             facts.append(.recordChanged(.customer(next), told: .customerUpdated))
         }
-        facts.append(session.fact(told: .sessionCompleted))
+        facts.append(session.fact(told: session.completionEvent))
     }
 
     /// The session that a form is for, and its customer. The session of a link begins here, and so
@@ -137,7 +154,9 @@ package struct SessionSteps {
         if let id = stored?.link, await replica.linkOnSale(id, of: owner) == nil {
             throw .checkout(.linkInactive)
         }
-        guard form.revision == session.terms.revision else {
+        // The amounts of a subscription are fixed by a command before this one.
+        let isAgreed = session.terms.subscription.map { $0.agreement != nil } ?? true
+        guard form.revision == session.terms.revision, isAgreed else {
             throw .checkout(.formOutdated)
         }
         var customer = session.terms.customer
@@ -163,7 +182,7 @@ package struct SessionSteps {
         -> [ShardEvent]
     {
         guard let session = await replica.session(id),
-            session.status == .open, session.following(progress) != nil,
+            session.status == .open, progress.isFinished,
             let customerID = session.terms.customer,
             let customer = await replica.customer(customerID),
             let next = session.updating(customer)
@@ -185,9 +204,10 @@ package struct SessionSteps {
         case .untried, .declined, .notAuthenticated, .challenged, .atProcessor, .processing:
             return []
         }
-        guard let session = await replica.session(id), let next = session.following(progress)
+        guard let session = await replica.session(id),
+            let next = session.following(progress, at: clock.now(isLive: session.owner.isLive))
         else { return [] }
-        return [next.fact(told: session.status == .open ? .sessionCompleted : nil)]
+        return [next.fact(told: session.status == .open ? next.completionEvent : nil)]
     }
 }
 
@@ -204,11 +224,13 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension Refusal {
-    static func checkout(_ refusal: CheckoutRefusal) -> Refusal { .object(.checkout(refusal)) }
+    package static func checkout(_ refusal: CheckoutRefusal) -> Refusal {
+        .object(.checkout(refusal))
+    }
 }
 
 extension CheckoutSession {
-    var record: MerchantRecord { .checkout(.session(self)) }
+    package var record: MerchantRecord { .checkout(.session(self)) }
 
-    func fact(told type: EventType?) -> ShardEvent { .recordChanged(record, told: type) }
+    package func fact(told type: EventType?) -> ShardEvent { .recordChanged(record, told: type) }
 }

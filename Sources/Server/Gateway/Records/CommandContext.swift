@@ -13,7 +13,7 @@ package struct CommandContext: Sendable {
     package private(set) var deadline: MonotonicInstant?
     private var keyDigest: [UInt8]?
     /// The caller as the asking node has named it.
-    private(set) var namedMaker: Maker?
+    package private(set) var namedMaker: Maker?
     private var heldLanes: [Lane] = []
 
     /// For the shard's own work.

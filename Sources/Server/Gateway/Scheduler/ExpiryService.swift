@@ -66,6 +66,10 @@ package actor ExpiryService: ShardService {
 
     package func perform(due id: RecordID) async {
         guard let session = await shard.replica.session(SessionID(stem: id.stem)) else { return }
+        if session.terms.subscription != nil {
+            await shard.subscriber?.settle(session.id)
+            guard shard.clock.now(isLive: session.owner.isLive) >= session.expires else { return }
+        }
         _ = await CommandContext(shard, of: session.owner).commit(ExpireSession(id: session.id))
     }
 

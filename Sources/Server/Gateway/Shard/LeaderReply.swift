@@ -44,6 +44,10 @@ extension QueryReply {
         guard let gateway, let offer else { return .failure(.unavailable) }
         let version = gateway.host.clusterVersion
         guard version.supports(.processors) else { return self }
+        if view.record.terms.subscription != nil {
+            guard let subscriber = gateway.subscriber else { return .failure(.unavailable) }
+            view = await subscriber.quoted(view)
+        }
         view.usesProcessorPage = offer.needsProcessorPage
         view.keep(offer.methods, creditor: offer.creditor)
         if case .session(let session) = view.record, version.supports(.checkoutDetails) {

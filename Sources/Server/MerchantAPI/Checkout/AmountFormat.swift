@@ -95,6 +95,14 @@ struct AmountFormat: Sendable {
         }
     }
 
+    func text(_ share: Percentage) -> String {
+        var places = String(10_000 + share.millionths % 10_000).dropFirst()
+        while places.last == "0" { places.removeLast() }
+        let number =
+            count(share.millionths / 10_000) + (places.isEmpty ? "" : point + digits(places))
+        return number + (layout == .after ? Self.blank : "") + "%"
+    }
+
     func count(_ number: Int64) -> String { grouped(String(number.magnitude)[...]) }
 
     private func grouped(_ whole: Substring) -> String {

@@ -15,22 +15,39 @@ enum CheckoutParameters {
     ) throws(APIError) -> CommandDraft {
         let purpose: CheckoutTerms.Purpose
         var order: OrderDraft?
-        switch try parameters.required("mode") {
+        var subscription: SubscriptionOrder?
+        // Programs of the time before prices send plans, and no mode.
+        let hasPlans = try parameters.group("subscription_data[items]")
+        switch hasPlans && !parameters.has("mode")
+            ? "subscription" : try parameters.required("mode")
+        {
         case "payment":
             try parameters.refuse("setup_intent_data", inMode: "payment")
-            (purpose, order) = try parameters.order(in: context)
+            guard let draft = try parameters.orderDraft(in: context) else {
+                throw .missing("line_items")
+            }
+            (purpose, order) = try parameters.purpose(of: draft, in: context)
+            try parameters.skipSubscription()
         case "setup":
             for name in ["line_items", "payment_intent_data", "submit_type"] {
                 try parameters.refuse(name, inMode: "setup")
             }
             purpose = try parameters.setup()
+            try parameters.skipSubscription()
         case "subscription":
+            guard context.clusterVersion.supports(.billing) else { throw .beingUpdated }
+            for name in ["customer_creation", "payment_intent_data", "setup_intent_data"] {
+                try parameters.refuse(name, inMode: "subscription")
+            }
+            order = try parameters.subscriptionLines(in: context)
+            purpose = try parameters.unpricedPurpose(in: context)
+            subscription = try parameters.subscriptionOrder(isSession: true, in: context)
+        default:
             throw .invalid(
-                "Subscriptions are not supported by this gateway. Keep the card with mode=setup, "
-                    + "and charge it with off_session=true.", param: "mode")
-        default: throw .invalid("Invalid mode: must be one of payment or setup", param: "mode")
+                "Invalid mode: must be one of payment, setup, or subscription", param: "mode")
         }
-        var terms = try parameters.checkoutTerms(purpose, isSession: true, in: context)
+        var terms = try parameters.checkoutTerms(
+            purpose, isSession: true, maySubscribe: subscription != nil, in: context)
         if terms.payment == nil, terms.questions.asksPhone {
             try parameters.refuse("phone_number_collection", inMode: "setup")
         }
@@ -42,7 +59,7 @@ enum CheckoutParameters {
             throw .invalid(
                 "You may only specify one of these parameters: customer, \(name).", param: name)
         }
-        if terms.payment != nil {
+        if terms.payment != nil, subscription == nil {
             terms.startsIntent =
                 context.precedes(.deferredIntent)
                 && context.clusterVersion.supports(.checkoutDetails)
@@ -60,6 +77,11 @@ enum CheckoutParameters {
         _ = try MethodParameters.readConfiguration(&parameters, in: context)
         let expires = try parameters.sessionExpiry(now: context.now)
         try parameters.finish()
+        if let subscription, let order {
+            return try draft(
+                .subscribe(.createSession(terms, expires: expires, subscription, order)),
+                in: context)
+        }
         return try draft(.createSession(terms, expires: expires, order: order), in: context)
     }
 
@@ -71,6 +93,7 @@ enum CheckoutParameters {
         update.metadata = try parameters.metadataUpdate()
         update.order = try parameters.orderDraft(isUpdate: true, in: context)
         if update.order == nil, parameters.has("line_items") { throw .empty("line_items") }
+        try update.order?.requireSinglePayment()
         try parameters.finish()
         return try draft(.updateSession(id, update), in: context)
     }
@@ -95,8 +118,19 @@ enum CheckoutParameters {
     static func createLink(
         _: String, _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> CommandDraft {
-        let (purpose, order) = try parameters.order(in: context)
-        var terms = try parameters.checkoutTerms(purpose, in: context)
+        guard let lines = try parameters.orderDraft(in: context) else {
+            throw .missing("line_items")
+        }
+        // Only the shard knows whether a stored price recurs.
+        let maySubscribe =
+            context.clusterVersion.supports(.billing)
+            && (!lines.isInline || lines.lines.contains { $0.billing.recurring != nil })
+        let (purpose, order): (CheckoutTerms.Purpose, OrderDraft?) =
+            maySubscribe
+            ? (try parameters.unpricedPurpose(in: context), lines)
+            : try parameters.purpose(of: lines, in: context)
+        var terms = try parameters.checkoutTerms(purpose, maySubscribe: maySubscribe, in: context)
+        let subscription = try parameters.subscriptionOrder(isSession: false, in: context)
         if try parameters.group("after_completion") {
             let (type, url) = ("after_completion[type]", "after_completion[redirect][url]")
             switch try parameters.choice(
@@ -113,6 +147,11 @@ enum CheckoutParameters {
         }
         let message = try parameters.clearableText("inactive_message", characterCountMax: 500)
         try parameters.finish()
+        if maySubscribe {
+            return try draft(
+                .subscribe(.createLink(terms, inactiveMessage: message, subscription, lines)),
+                in: context)
+        }
         return try draft(.createLink(terms, inactiveMessage: message, order: order), in: context)
     }
 
@@ -135,6 +174,8 @@ enum CheckoutParameters {
                 throw .beingUpdated
             }
         }
+        let subscription = try parameters.subscriptionOrderUpdate()
+        if context.clusterVersion.supports(.billing) { update.subscription = subscription }
         // Before that version no link has questions that could be switched off.
         if !context.clusterVersion.supports(.checkoutDetails),
             update.questions.applied(to: Questions()) == Questions()
@@ -204,7 +245,8 @@ extension PaymentLinkID {
 extension Parameters {
     /// The terms that sessions and links share.
     fileprivate mutating func checkoutTerms(
-        _ purpose: CheckoutTerms.Purpose, isSession: Bool = false, in context: ReadingContext
+        _ purpose: CheckoutTerms.Purpose, isSession: Bool = false, maySubscribe: Bool,
+        in context: ReadingContext
     ) throws(APIError) -> CheckoutTerms {
         guard let origin = context.origin else {
             throw .invalid("The request needs a Host header: the page's address is made of it.")
@@ -212,8 +254,8 @@ extension Parameters {
         var terms = CheckoutTerms(purpose, origin: origin)
         terms.metadata = try metadata()
         terms.questions = try questionsUpdate().applied(to: Questions())
-        terms.submit = try choice(
-            "submit_type", of: CheckoutTerms.Submit.allCases.map { ($0.rawValue, $0) })
+        let words = CheckoutTerms.Submit.allCases.filter { maySubscribe || $0 != .subscribe }
+        terms.submit = try choice("submit_type", of: words.map { ($0.rawValue, $0) })
         terms.createsCustomer =
             try choice("customer_creation", of: [("always", true), ("if_required", false)]) ?? false
         let kinds = try methodKinds("payment_method_types")
@@ -312,17 +354,23 @@ extension Parameters {
             try metadata("setup_intent_data[metadata]"), currency)
     }
 
-    /// `line_items` and `payment_intent_data`. Lines that name stored prices or products come as a
-    /// draft, which the shard puts in the place of an empty order.
-    fileprivate mutating func order(
-        in context: ReadingContext
+    /// A single payment, with `payment_intent_data`. Lines that name stored prices or products stay
+    /// a draft, which the shard puts in the place of an empty order.
+    fileprivate mutating func purpose(
+        of draft: OrderDraft, in context: ReadingContext
     ) throws(APIError) -> (CheckoutTerms.Purpose, OrderDraft?) {
-        guard let draft = try orderDraft(in: context) else { throw .missing("line_items") }
+        try draft.requireSinglePayment()
         guard let order = try draft.inlineOrder(in: context.clusterVersion) else {
-            let nothing = Money(minorUnits: 0, currency: Currency(code: "usd")!)
-            return (.payment(try paymentTerms(nothing, in: context), []), draft)
+            return (try unpricedPurpose(in: context), draft)
         }
         return (.payment(try paymentTerms(order.total, in: context), order.items), nil)
+    }
+
+    fileprivate mutating func unpricedPurpose(
+        in context: ReadingContext
+    ) throws(APIError) -> CheckoutTerms.Purpose {
+        let nothing = Money(minorUnits: 0, currency: Currency(code: "usd")!)
+        return .payment(try paymentTerms(nothing, in: context), [])
     }
 
     private mutating func paymentTerms(

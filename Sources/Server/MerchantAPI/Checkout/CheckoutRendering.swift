@@ -13,19 +13,16 @@ extension JSONWriter {
     /// The members of a `checkout.session`.
     private mutating func session(_ session: CheckoutSession, _ expansion: Expansion) {
         let (terms, record) = (session.terms, CheckoutRecord.session(session))
-        let amount = terms.payment?.amount
+        let (amount, quote) = (terms.payment?.amount, terms.subscription?.quote)
         member("id", session.id.text(isLive: session.owner.isLive))
         member("object", "checkout.session")
-        member("amount_subtotal", amount?.minorUnits)
-        member("amount_total", amount?.minorUnits)
+        member("amount_subtotal", quote?.subtotal ?? amount?.minorUnits)
+        member("amount_total", quote?.total ?? amount?.minorUnits)
         member("cancel_url", terms.cancelURL)
         member("client_reference_id", terms.reference)
         collectedInformation(session.shownAnswers)
         member("created", session.created.seconds)
-        switch terms.purpose {
-        case .payment: member("currency", amount?.currency.code)
-        case .setup(_, _, let currency): member("currency", currency?.code)
-        }
+        member("currency", terms.currency?.code)
         customer(terms.customer, expansion)
         let hadCustomer = terms.customer != nil && !terms.createsCustomer
         member("customer_creation", hadCustomer ? nil : terms.customerCreation)
@@ -37,26 +34,19 @@ extension JSONWriter {
         member("livemode", session.owner.isLive)
         member("locale", terms.locale)
         metadata(terms.metadata)
-        member("mode", amount == nil ? "setup" : "payment")
+        member("mode", quote != nil ? "subscription" : amount == nil ? "setup" : "payment")
         intents(of: session, expansion)
+        subscription(of: session, expansion)
         paymentMethodTypes(terms.methods)
         member("payment_status", session.paymentStatus)
         questions(terms.questions, session.shownAnswers)
         member("status", CheckoutPage.Status(record).rawValue)
         member("submit_type", terms.submit?.rawValue)
         member("success_url", terms.successURL)
-        if amount == nil {
+        if amount == nil, quote == nil {
             null("total_details")
         } else {
-            object("total_details") { writer in
-                for name in ["amount_discount", "amount_shipping", "amount_tax"] {
-                    writer.member(name, 0)
-                }
-                guard expansion["total_details"]?["breakdown"] != nil else { return }
-                writer.object("breakdown") { writer in
-                    for name in ["discounts", "taxes"] { writer.array(name) { _ in } }
-                }
-            }
+            totalDetails(of: session, expansion)
         }
         member("ui_mode", version.precedes(.hostedPage) ? "hosted" : "hosted_page")
         member(
@@ -70,7 +60,7 @@ extension JSONWriter {
             for item in terms.items {
                 writer.object { writer in
                     writer.member("amount", item.unitAmount)
-                    writer.member("currency", terms.payment?.amount.currency.code)
+                    writer.member("currency", terms.currency?.code)
                     writer.object("custom") { writer in
                         writer.member("description", item.description)
                         writer.array("images") { for image in item.images { $0.element(image) } }
@@ -84,22 +74,23 @@ extension JSONWriter {
     }
 
     private static let nullsOfSessions = [
-        "adaptive_pricing", "after_expiration", "allow_promotion_codes", "client_secret", "consent",
-        "currency_conversion", "customer_account", "discounts", "invoice", "origin_context",
-        "payment_method_collection", "payment_method_configuration_details", "permissions",
-        "recovered_from", "saved_payment_method_options", "shipping_cost", "subscription",
+        "adaptive_pricing", "after_expiration", "client_secret", "consent",
+        "currency_conversion", "customer_account", "origin_context",
+        "payment_method_configuration_details", "permissions",
+        "recovered_from", "saved_payment_method_options", "shipping_cost",
         "wallet_options",
     ]
 
     private mutating func intents(of session: CheckoutSession, _ expansion: Expansion) {
+        let (payment, setup) = session.shownIntents
         if let below = expansion["payment_intent"],
-            let whole = session.payment.flatMap({ expansion.objects.payments[$0] })
+            let whole = payment.flatMap({ expansion.objects.payments[$0] })
         {
             object("payment_intent") { $0.payment(whole, below) }
         } else {
-            member("payment_intent", session.payment?.description)
+            member("payment_intent", payment?.description)
         }
-        let (link, setup) = (session.link, session.setup)
+        let link = session.link
         reference("payment_link", link?.description, stem: link?.stem, expansion["payment_link"])
         reference("setup_intent", setup?.description, stem: setup?.stem, expansion["setup_intent"])
     }
@@ -153,16 +144,16 @@ extension JSONWriter {
             }
             writer.member("type", terms.successURL == nil ? "hosted_confirmation" : "redirect")
         }
-        member("allow_promotion_codes", false)
+        member("allow_promotion_codes", terms.subscription?.allowsCodes ?? false)
         questions(terms.questions, nil)
-        member("currency", terms.payment?.amount.currency.code)
+        member("currency", terms.currency?.code)
         member("customer_creation", terms.customerCreation)
         member("inactive_message", link.inactiveMessage)
         lineItems(of: .link(link), expansion)
         member("livemode", link.owner.isLive)
         metadata(terms.metadata)
         object("payment_intent_data") { writer in
-            guard let payment = terms.payment else { return }
+            guard let payment = terms.payment, terms.subscription == nil else { return }
             let automatic = payment.details.capturesAsynchronously ? "automatic_async" : "automatic"
             writer.member("capture_method", payment.capture == .manual ? "manual" : automatic)
             writer.member("description", payment.description)
@@ -172,7 +163,8 @@ extension JSONWriter {
             writer.member("statement_descriptor_suffix", payment.statementDescriptorSuffix)
             writer.null("transfer_group")
         }
-        member("payment_method_collection", "always")
+        member("payment_method_collection", terms.subscription?.methodCollection ?? "always")
+        subscriptionData(terms.subscription)
         // Stripe has null for automatic methods, but callers of earlier releases expect a list.
         paymentMethodTypes(CheckoutMethods(of: terms).areAutomatic ? nil : terms.methods)
         member("submit_type", (terms.submit ?? .auto).rawValue)
@@ -181,7 +173,7 @@ extension JSONWriter {
         member("application", link.maker?.app?.description)
         for name in [
             "application_fee_amount", "application_fee_percent", "on_behalf_of",
-            "restrictions", "subscription_data", "transfer_data",
+            "restrictions", "transfer_data",
         ] {
             null(name)
         }
@@ -203,19 +195,21 @@ extension JSONWriter {
 
     /// The members of an `item`.
     mutating func lineItem(_ place: Int, of record: CheckoutRecord, _ expansion: Expansion) {
-        let (item, currency) = (record.terms.items[place], record.terms.payment?.amount.currency)
+        let (item, currency) = (record.terms.items[place], record.terms.currency)
+        let quoted = record.terms.subscription?.quote.lines[place]
         member("id", record.lineID("li_", place))
         member("object", "item")
         null("adjustable_quantity")
-        member("amount_discount", 0)
-        member("amount_subtotal", item.amount)
-        member("amount_tax", 0)
-        member("amount_total", item.amount)
+        member("amount_discount", quoted?.discount ?? 0)
+        member("amount_subtotal", quoted?.amount ?? item.amount)
+        member("amount_tax", quoted?.tax ?? 0)
+        member("amount_total", quoted?.total ?? item.amount)
         member("currency", currency?.code)
         member("description", item.name)
         metadata(item.metadata)
         object("price") { writer in
-            guard let id = item.stored?.price, let stored = expansion.objects.records[id.stem]
+            guard let id = record.price(ofLine: place),
+                let stored = expansion.objects.records[id.stem]
             else {
                 return writer.price(place, of: record, expansion.below("price"))
             }
@@ -227,7 +221,7 @@ extension JSONWriter {
 
     /// The members of a `price` that exists only within its line.
     mutating func price(_ place: Int, of record: CheckoutRecord, _ expansion: Expansion) {
-        let (item, currency) = (record.terms.items[place], record.terms.payment?.amount.currency)
+        let (item, currency) = (record.terms.items[place], record.terms.currency)
         inline("price", record.lineID("price_", place), record)
         member("billing_scheme", "per_unit")
         member("currency", currency?.code)
@@ -297,8 +291,19 @@ extension CheckoutTerms {
 }
 
 extension CheckoutSession {
+    /// A subscription's intents are not shown: its payment belongs to its invoice.
+    fileprivate var shownIntents: (payment: PaymentID?, setup: SetupIntentID?) {
+        terms.subscription == nil ? (payment, setup) : (nil, nil)
+    }
+
     /// An order of zero is unpaid until it is complete: shops fulfil every other status.
     fileprivate var paymentStatus: String {
+        if let order = terms.subscription {
+            guard case .complete(let isCaptured) = status else { return "unpaid" }
+            if order.quote.due > 0 { return isCaptured ? "paid" : "unpaid" }
+            // A first invoice of zero counts as paid.
+            return order.anchor != nil && !order.prorates ? "no_payment_required" : "paid"
+        }
         if terms.payment == nil { return "no_payment_required" }
         guard case .complete(let isCaptured) = status else { return "unpaid" }
         return terms.isFree ? "no_payment_required" : isCaptured ? "paid" : "unpaid"
@@ -328,6 +333,16 @@ extension Expansion {
 }
 
 extension CheckoutRecord {
+    fileprivate func price(ofLine place: Int) -> PriceID? {
+        terms.subscription?.lines[place].price ?? terms.items[place].stored?.price
+    }
+
+    /// The stored price or product that a line shows.
+    func reference(ofLine place: Int) -> Reference? {
+        price(ofLine: place).map { .record(RecordID(.price, $0.stem)) }
+            ?? terms.items[place].reference
+    }
+
     var linesURL: String {
         switch self {
         case .session(let session):
@@ -347,15 +362,20 @@ extension CheckoutRecord: APIObject {
     }
 
     var references: [(String, Reference?)] {
-        let lines = terms.items.prefix(LineItem.expandedCountMax).map {
-            ("line_items", $0.reference)
+        let lines = terms.items.indices.prefix(LineItem.expandedCountMax).map {
+            ("line_items", reference(ofLine: $0))
         }
         guard case .session(let session) = self else { return lines }
         return lines + [
             ("customer", session.terms.customer.map { .customer($0) }),
-            ("payment_intent", session.payment.map { .payment($0) }),
+            ("payment_intent", session.shownIntents.payment.map { .payment($0) }),
             ("payment_link", session.link.map { .link($0) }),
-            ("setup_intent", session.setup.map { .setup($0) }),
+            ("setup_intent", session.shownIntents.setup.map { .setup($0) }),
+            (
+                "subscription",
+                session.subscribed.map { .record(RecordID(.subscription, $0.subscription.stem)) }
+            ),
+            ("invoice", session.subscribed.map { .record(RecordID(.invoice, $0.invoice.stem)) }),
         ]
     }
 

@@ -52,6 +52,10 @@ enum CheckoutRoutes {
         page.customer = try call.parameters.filter("customer") { CustomerID($0) }
         page.link = try call.parameters.filter("payment_link") { PaymentLinkID($0) }
         page.payment = try call.parameters.filter("payment_intent") { PaymentID($0) }
+        page.subscription = try call.parameters.filter("subscription") { SubscriptionID($0) }
+        if page.subscription != nil, !call.reader.clusterVersion.supports(.billing) {
+            throw .beingUpdated
+        }
         page.email = try call.parameters.text("customer_details[email]", characterCountMax: 512)
         try call.parameters.finish()
         return try await call.reader.list(page, url: "/v1/checkout/sessions", kind, call.expansion)
@@ -88,7 +92,7 @@ private enum CheckoutKind: Sendable {
         try call.parameters.finish()
         let (page, hasMore) = places.page(limit, after: after, before: before) { _ in true }
         let whole = try await call.reader.bring(
-            page.compactMap { record.terms.items[$0].reference }, to: call.expansion.below("data"))
+            page.compactMap { record.reference(ofLine: $0) }, to: call.expansion.below("data"))
         return Answer(for: call.viewer, list: Array(page), url: record.linesURL, hasMore: hasMore) {
             $0.lineItem($1, of: record, whole)
         }
@@ -144,12 +148,13 @@ extension ObjectSchema {
         members: [
             "payment_intent": .paymentIntent, "customer": .customer, "setup_intent": .setupIntent,
             "payment_link": .paymentLink, "line_items": .list(.lineItem),
+            "subscription": .subscription, "invoice": .invoice,
         ],
         leaves: """
             adaptive_pricing after_expiration branding_settings collected_information consent
-            currency_conversion customer_details discounts invoice
+            currency_conversion customer_details discounts
             payment_method_configuration_details permissions presentment_details
-            saved_payment_method_options shipping_cost shipping_details subscription total_details
+            saved_payment_method_options shipping_cost shipping_details total_details
             wallet_options
             \(leavesOfCheckout)
             """)

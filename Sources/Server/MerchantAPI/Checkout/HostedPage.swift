@@ -114,6 +114,7 @@ struct HostedPage {
         let terms = view.record.terms
         var (title, text) = (terms.isFree ? texts.questions.ordered : texts.paid, texts.thanks)
         if terms.payment == nil { title = view.attempt == nil ? texts.saved : locale.methods.saved }
+        if terms.subscription != nil { title = SubscriptionTexts.of(locale).subscribed }
         if view.progress == .debiting {
             (title, text) = (locale.methods.submitted, locale.methods.debitTakes)
         }
@@ -187,7 +188,21 @@ struct HostedPage {
             view.record.owner.isLive ? "" : #"<span class="badge">\#(texts.testMode)</span>"#
         let logo = view.logo.map { LogoAddress($0, of: view.record.owner).image } ?? HTMLText.empty
         parts.append(#"<p class="shop">\#(logo)<bdi>\#(view.merchantName)</bdi> \#(badge)</p>"#)
-        if let amount = terms.payment?.amount {
+        if let order = terms.subscription, let currency = terms.currency {
+            let plan = SubscriptionSummary(order: order, currency: currency, locale: locale)
+            let lines = terms.items.enumerated().map { place, item in
+                line(
+                    item, currency, order.lines[place].recurring,
+                    due: order.quote.lines[place].amount)
+            }
+            parts += [
+                plan.head(isOver: isOver), #"<ul class="items">\#(HTMLText(lines))</ul>"#,
+                plan.sums,
+            ]
+            if case .form = PageState(view), !isOver {
+                parts.append(plan.codeForm(query, at: PaymentPageAddress(view.record)))
+            }
+        } else if let amount = terms.payment?.amount {
             parts.append(
                 """
                 \(total(amount))
@@ -197,7 +212,10 @@ struct HostedPage {
         return #"<header class="order">\#(HTMLText(parts))</header>"#
     }
 
-    private func line(_ item: LineItem, _ currency: Currency) -> HTMLText {
+    /// - Parameter due: the amount of a subscription's first invoice, as in a trial.
+    private func line(
+        _ item: LineItem, _ currency: Currency, _ recurring: Recurrence? = nil, due: Int64? = nil
+    ) -> HTMLText {
         func text(_ amount: Int64) -> String {
             locale.amounts.text(Money(minorUnits: amount, currency: currency))
         }
@@ -205,16 +223,18 @@ struct HostedPage {
         if let description = item.description {
             notes.append("<small><bdi>\(description)</bdi></small>")
         }
-        if item.quantity > 1 {
-            let count = locale.amounts.count(item.quantity)
-            notes.append("<small>\(count) × <bdi>\(text(item.unitAmount))</bdi></small>")
+        if item.quantity > 1 || recurring != nil {
+            let count = item.quantity > 1 ? "\(locale.amounts.count(item.quantity)) × " : ""
+            let money = Money(minorUnits: item.unitAmount, currency: currency)
+            let unit = recurring.map { locale.recurring(money, $0) } ?? text(item.unitAmount)
+            notes.append("<small>\(count)<bdi>\(unit)</bdi></small>")
         }
         let picture: HTMLText? = pictures.address(of: item).map {
             #"<img src="\#($0)" alt="" width="48" height="48" loading="lazy">"#
         }
         return """
             <li>\(picture ?? HTMLText.empty)<span><bdi>\(item.name)</bdi>\(HTMLText(notes))</span> \
-            <bdi>\(text(item.amount))</bdi></li>
+            <bdi>\(text(due ?? item.amount))</bdi></li>
             """
     }
 
@@ -253,7 +273,7 @@ struct HostedPage {
             action="\(PaymentPageAddress(view.record).path + query.with(nil).text)" \
             data-offline="\(texts.busy)" data-waiting="\(texts.waiting)">
             <input type="hidden" name="form" value="\(name)">
-            <input type="hidden" name="revision" value="\(String(terms.revision))">
+            <input type="hidden" name="revision" value="\(String(terms.fingerprint))">
             <p id="alert" class="alert" role="alert">\(alert ?? "")</p>
             \(parts.field(.email, texts.email, email))
             \(questions.beforeCard)
@@ -267,13 +287,18 @@ struct HostedPage {
     }
 
     private func buttonText(_ terms: CheckoutTerms, _ kind: Instrument.Kind) -> String {
+        if let quote = terms.subscription?.quote,
+            quote.due == 0 || [.auto, .subscribe].contains(terms.submit ?? .auto)
+        {
+            return SubscriptionTexts.of(locale).subscribe
+        }
         guard let amount = terms.payment?.amount else {
             return kind == .card ? texts.save : locale.methods.save
         }
         if terms.isFree { return texts.questions.order }
         let pattern =
             switch terms.submit {
-            case nil, .auto, .pay: texts.pay
+            case nil, .auto, .pay, .subscribe: texts.pay
             case .book: texts.book
             case .donate: texts.donate
             }

@@ -60,13 +60,13 @@ extension MerchantService {
             if request.method == "POST" { return .seeOther(PaymentPageAddress.prefix) }
             return HostedPage(nil, request: request, query: query).missing
         }
-        let visit = PageVisit(request: request, address: address, query: query, deadline: deadline)
+        var visit = PageVisit(request: request, address: address, query: query, deadline: deadline)
         if let elsewhere = misdirection(of: visit) { return elsewhere }
         guard visitsInFlight < limits.requestsInFlightMax else { return retryLater(visit) }
         visitsInFlight += 1
         defer { visitsInFlight -= 1 }
         let isForm = request.method == "POST"
-        switch await view(of: address, deadline) {
+        switch await firstView(&visit) {
         case .busy: return retryLater(visit)
         case .missing where isForm: return next(visit, address.path + query.lasting.text)
         case .missing:
@@ -99,7 +99,7 @@ extension MerchantService {
     private func afterWebhook(_ first: CheckoutView) async -> CheckoutView {
         var view = first
         let end = loop.now + .seconds(1)
-        while view.awaitsWebhook, loop.now < end {
+        while view.awaitsWebhook || view.isSubscribing, loop.now < end {
             await loop.sleep(for: .milliseconds(50))
             guard case .found(let next) = await self.view(of: PaymentPageAddress(view.record), end)
             else { break }
@@ -141,12 +141,35 @@ extension MerchantService {
         case missing, busy
     }
 
-    private func view(of address: PaymentPageAddress, _ deadline: MonotonicInstant) async -> Lookup
-    {
+    /// The view with the visit's promotion code. One that does not apply leaves the query.
+    private func firstView(_ visit: inout PageVisit) async -> Lookup {
+        let address = visit.address
+        guard let code = visit.query.code, gateway.clusterVersion.supports(.billing) else {
+            return await view(of: address, visit.deadline)
+        }
+        let guess = CodeGuesses.Guess(at: address, by: visit.request)
+        guard codeGuesses.begin(guess, at: loop.now) else {
+            (visit.query.code, visit.query.codeProblem) = (nil, .tooMany)
+            return await view(of: address, visit.deadline)
+        }
+        let found = await view(of: address, code: code, visit.deadline)
+        if case .found(let view) = found, view.unusedCode != nil {
+            (visit.query.code, visit.query.codeProblem) = (nil, .unknown)
+        } else {
+            codeGuesses.forgive(guess)
+        }
+        return found
+    }
+
+    private func view(
+        of address: PaymentPageAddress, code: String? = nil, _ deadline: MonotonicInstant
+    ) async -> Lookup {
         guard gateway.clusterVersion.supports(.checkout) else { return .busy }
         let asker = MerchantAsker(merchant: address.owner.merchant, isLive: address.owner.isLive)
+        let query: CheckoutQuery =
+            code.map { .viewWithCode(address.subject, $0) } ?? .view(address.subject)
         switch await gateway.answer(
-            .checkout(.view(address.subject)), by: asker, deadline: deadline)
+            .checkout(query), by: asker, deadline: deadline)
         {
         case .checkout(var view):
             // Also a merchant without any link gets no field for a number that would be refused.
@@ -185,7 +208,7 @@ extension MerchantService {
         var problem: PageProblem?
         if view.takesCards {
             do throws(PageProblem) {
-                guard entry.revision == view.record.terms.revision else { throw .changed }
+                guard entry.revision == view.record.terms.fingerprint else { throw .changed }
                 try await pay(entry, source, session, &visit, view)
             } catch { problem = error }
             if problem == .address { visit.query.needsAddress = true }
@@ -194,7 +217,11 @@ extension MerchantService {
         // The session may have been paid by this form earlier, or by another.
         switch await self.view(of: session, loop.now + .seconds(3)) {
         case .found(let after):
-            return step(visit, visit.isScripted ? await afterWebhook(after) : after, problem)
+            if after.holdsRedemption, case .session(let id) = session.subject {
+                _ = await perform(.object(.checkout(.subscribe(.release(id)))), visit)
+            }
+            let waits = visit.isScripted || after.isSubscribing
+            return step(visit, waits ? await afterWebhook(after) : after, problem)
         case .missing:
             guard let problem else { return next(visit, visit.address.path + visit.query.text) }
             return retry(visit, at: visit.address, problem, view)
@@ -260,7 +287,11 @@ extension MerchantService {
                     userAgent: request.header("user-agent") ?? "", in: context))
         }
         var form = CheckoutForm(source, name: entry.name, presence: presence)
-        (form.revision, form.answers) = (view.record.terms.revision, answers)
+        (form.revision, form.answers) = (view.record.terms.fingerprint, answers)
+        if let quote = view.record.terms.subscription?.quote {
+            guard let agreed = try await agree(form, code: quote.code, visit) else { return }
+            form = agreed
+        }
         var command = CheckoutCommand.complete(form, payer: payer)
         if !view.record.terms.isFree {
             do {
@@ -279,6 +310,21 @@ extension MerchantService {
         case .succeeded? where owner.isLive: if let link { unpaidSessions.subtract(link) }
         default: break
         }
+    }
+
+    /// Fixes a subscription's amounts, and returns the form that pays them. Nil where only the
+    /// session tells what has happened.
+    private func agree(
+        _ form: CheckoutForm, code: String?, _ visit: PageVisit
+    ) async throws(PageProblem) -> CheckoutForm? {
+        let reply = await perform(.object(.checkout(.subscribe(.agree(form, code: code)))), visit)
+        guard case .outcome(.record(.checkout(.session(let session))), _) = reply else {
+            _ = try reply.progress(isCard: true)
+            return nil
+        }
+        var next = CheckoutForm(.session(session.id), name: form.name, presence: form.presence)
+        (next.revision, next.answers) = (session.terms.revision, form.answers)
+        return next
     }
 
     private func abandonChallenge(_ visit: PageVisit, _ view: CheckoutView) async -> APIResponse {

@@ -64,6 +64,7 @@ struct MethodForm {
 
     var note: String {
         if view.record.terms.isFree { return "" }
+        if view.record.terms.subscription != nil { return SubscriptionTexts.of(locale).consent }
         switch choice.chosen.rules?.mechanism {
         case nil: return view.savesCard ? locale.texts.consent : locale.texts.privacy
         case .debit?: return view.savesCard ? texts.consent : ""

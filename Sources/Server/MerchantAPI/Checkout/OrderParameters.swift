@@ -67,6 +67,8 @@ extension Parameters {
         line.quantity = try integer(quantity, in: 1...LineItem.quantityMax)
         if id == nil, line.quantity == nil { throw .missing(quantity) }
         line.metadata = try metadataUpdate("\(place)[metadata]")
+        line.billing.recurring = try recurrence("\(data)[recurring]")
+        line.billing.taxRates = try taxRateIDs("\(place)[tax_rates]") ?? []
         return line
     }
 
@@ -116,6 +118,20 @@ extension Parameters {
 }
 
 extension OrderDraft {
+    /// Rejects the parts of lines that only a subscription has.
+    func requireSinglePayment() throws(APIError) {
+        for (place, line) in lines.enumerated() {
+            if line.billing.recurring != nil {
+                throw error(for: OrderRefusal(.recurring, at: place))
+            }
+            guard line.billing.taxRates.isEmpty else {
+                throw .unsupported(
+                    "line_items[\(place)][tax_rates]",
+                    reason: "Only the lines of a subscription take tax rates.")
+            }
+        }
+    }
+
     /// The order, if it needs no catalog.
     func inlineOrder(in version: ClusterVersion) throws(APIError) -> Order? {
         guard isInline else { return nil }
@@ -171,6 +187,10 @@ extension OrderDraft {
             let version = ClusterFeature.checkoutDetails.version
             return refusal.amount.flatMap { Self.error(of: $0, in: version) }
                 ?? .invalid("The total of the line items cannot be charged.", param: "line_items")
+        case .recurring:
+            return .invalid(
+                "You specified `payment` mode but passed a recurring price. Either switch to "
+                    + "`subscription` mode or use only one-time prices.", param: param("recurring"))
         case .tooLarge:
             return .invalid(
                 "The line items are too large: each can have 50 metadata keys, and all together "
@@ -185,6 +205,9 @@ extension CommandDraft {
         var draft: OrderDraft?
         switch checkout {
         case .createSession(_, _, let order)?, .createLink(_, _, let order)?: draft = order
+        case .subscribe(.createSession(_, _, _, let order))?,
+            .subscribe(.createLink(_, _, _, let order))?:
+            draft = order
         case .updateSession(_, let update)?: draft = update.order
         default: break
         }

@@ -32,6 +32,9 @@ enum PageState {
         let problem: PageProblem?
         let waiting = view.attempt?.acceptance == nil ? nil : view.attempt
         switch (view.progress, session.status) {
+        case (_, .subscribing):
+            self = .processing
+            return
         case (.succeeded(let brand, let lastFour, _), _):
             let card = lastFour.isEmpty ? nil : "\(brand.shownName) •••• \(lastFour)"
             self = .done(card: card, shop: session.shopAddress)
@@ -76,6 +79,15 @@ enum PageState {
 extension CheckoutView {
     /// The address that the page does not ask for. The payer has to correct one that is incomplete.
     var fixedEmail: String? { knownEmail?.hasDomainEnding == true ? knownEmail : nil }
+
+    var isSubscribing: Bool {
+        if case .session(let session) = record { session.isSubscribing } else { false }
+    }
+
+    /// Whether a failed form has left its coupon redeemed, which other payers may wait for.
+    var holdsRedemption: Bool {
+        record.terms.subscription?.agreement?.heldUntil != nil && progress.isIdle && !isSubscribing
+    }
 
     var savesCard: Bool {
         !record.terms.isFree && record.terms.payment.map { $0.details.futureUsage != nil } ?? true

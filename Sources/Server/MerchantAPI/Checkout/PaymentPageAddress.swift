@@ -53,6 +53,10 @@ struct PaymentPageQuery: Sendable {
     var reference: String?
     /// `prefilled_email`.
     var email: String?
+    /// `prefilled_promo_code`, which the page's own field sends too.
+    var code: String?
+    /// The reason why a code was dropped. It is not passed on.
+    var codeProblem: CodeProblem?
     var problem: PageProblem?
     var method: Instrument.Kind?
     /// The debit of an account outside the European Economic Area needs its holder's address.
@@ -68,10 +72,7 @@ struct PaymentPageQuery: Sendable {
         guard var parameters = try? FormDecoder.decode(query.utf8) else { return }
         defer { parameters.wipeSecrets() }
         func word(_ name: String) -> String? {
-            guard let text = try? parameters.text(name, characterCountMax: 200),
-                text.utf8.allSatisfy({ Base62.value(of: $0) != nil || "-_".utf8.contains($0) }),
-                !CardNumber.appears(in: text)
-            else { return nil }
+            guard let text = try? parameters.text(name), Self.isWord(text) else { return nil }
             return text
         }
         locale = word("locale")
@@ -83,6 +84,17 @@ struct PaymentPageQuery: Sendable {
         wasSent = word("sent") != nil
         link = word("link").flatMap { PaymentLinkID($0) }
         email = try? parameters.emailAddress("prefilled_email")
+        let typed = TypedText.line((try? parameters.take(Self.codeName)) ?? "")
+        code = typed.isEmpty || !Self.isWord(typed) ? nil : typed
+        if code == nil, !typed.isEmpty { codeProblem = .unknown }
+    }
+
+    static let codeName = "prefilled_promo_code"
+
+    private static func isWord(_ text: String) -> Bool {
+        text.utf8.count <= 200
+            && text.utf8.allSatisfy { Base62.value(of: $0) != nil || "-_".utf8.contains($0) }
+            && !CardNumber.appears(in: text)
     }
 
     /// With its question mark; empty without values. The e-mail address is not passed on.
@@ -91,7 +103,7 @@ struct PaymentPageQuery: Sendable {
             ("locale", locale), ("client_reference_id", reference), ("method", method?.name),
             ("problem", problem?.rawValue),
             ("field", field), ("sent", wasSent ? "1" : nil), ("link", link?.description),
-            ("address", needsAddress ? "1" : nil),
+            ("address", needsAddress ? "1" : nil), (Self.codeName, code),
         ]
         let text = pairs.compactMap { name, value in value.map { "\(name)=\($0)" } }
         return text.isEmpty ? "" : "?" + text.joined(separator: "&")
@@ -107,7 +119,7 @@ struct PaymentPageQuery: Sendable {
     /// The part that stays from one page to the next.
     var lasting: PaymentPageQuery {
         var next = PaymentPageQuery("")
-        (next.locale, next.reference) = (locale, reference)
+        (next.locale, next.reference, next.code) = (locale, reference, code)
         return next
     }
 

@@ -89,7 +89,7 @@ extension ParameterFate {
                 next_invoice_sequence
                 """
             ),
-            (pages, "invoice_creation[invoice_data] payment_method_collection subscription_data"),
+            (pages, "invoice_creation[invoice_data]"),
             (products, "marketing_features[loss_message]")),
         .ignored(
             """
@@ -117,8 +117,7 @@ extension ParameterFate {
             ),
             (intentsAndPages, "payment_method_options[pix][amount_includes_iof]")),
         .ignored(
-            "An account has no promotion codes, so a buyer could enter none.",
-            (pages, "allow_promotion_codes"),
+            "An expired session cannot be taken up again, so no buyer could enter a code there.",
             ("POST checkout/sessions", "after_expiration[recovery][allow_promotion_codes]")),
         .ignored(
             """

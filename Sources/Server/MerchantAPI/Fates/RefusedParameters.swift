@@ -206,11 +206,9 @@ extension ParameterFate {
                 automatic_tax automatic_tax[enabled]=false managed_payments
                 managed_payments[enabled]=false tax_id_collection tax_id_collection[enabled]=false
                 """
-            ),
-            (orders, "line_items[tax_rates]=")),
+            )),
         .refused(
-            "The total would be wrong: put discounts, shipping and quantities into the line items.",
-            ("POST checkout/sessions", "discounts="),
+            "The total would be wrong: put shipping and quantities into the line items.",
             (pages, "optional_items="),
             (
                 orders,
@@ -222,8 +220,6 @@ extension ParameterFate {
         .refused(
             "Sunny has no subscriptions, invoices or balances of customers.",
             (pages, "invoice_creation invoice_creation[enabled]=false"),
-            (orders, "line_items[price_data][recurring]"),
-            ("GET checkout/sessions", "subscription"),
             (refunds, "currency customer origin")),
         .refused(
             "Sunny has no meters: a subscription's quantity is billed in advance.",
@@ -260,6 +256,35 @@ extension ParameterFate {
                 default_price_data[currency_options] default_price_data[custom_unit_amount]
                 default_price_data[custom_unit_amount][enabled]=false
                 """
+            )),
+        .refused(
+            """
+            The subscription of a payment page takes a trial, an anchor, tax rates, a description and
+            metadata. Sunny has no connected accounts or tax ids, and invoices take their texts from
+            the customer.
+            """,
+            (
+                pages,
+                """
+                subscription_data[invoice_settings]
+                subscription_data[invoice_settings][issuer][type]=self
+                """
+            ),
+            (
+                "POST checkout/sessions",
+                """
+                subscription_data[application_fee_percent]=0|
+                subscription_data[billing_cycle_anchor_config]
+                subscription_data[billing_mode][flexible][proration_discounts]=included
+                subscription_data[on_behalf_of] subscription_data[pending_invoice_item_interval]
+                subscription_data[transfer_data]
+                """
+            )),
+        .refused(
+            "The lines of a subscription are fixed when its session is created.",
+            (
+                "POST checkout/sessions/:id",
+                "line_items[price_data][recurring] line_items[tax_rates]="
             )),
         .refused(
             "The payment page would not show, ask or enforce this.",

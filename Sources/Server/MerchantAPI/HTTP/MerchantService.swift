@@ -38,6 +38,7 @@ public actor MerchantService {
     var unpaidSessions = PeriodCounter<PaymentLinkID>(period: .seconds(3600))
     /// Those that were taken out of `unpaidSessions` when their payer saw the success.
     var paidSessions = PeriodCounter<SessionID>(period: .seconds(3600))
+    var codeGuesses = CodeGuesses()
     /// Requests to the payment page. They need no key, and so have a bound of their own.
     var visitsInFlight = 0
     private var counters = RequestCounters()

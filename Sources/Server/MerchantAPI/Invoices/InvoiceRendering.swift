@@ -150,7 +150,7 @@ extension JSONWriter {
 
     /// The `invoice` of a payment intent or a charge.
     mutating func invoice(of payment: Payment, _ expansion: Expansion) {
-        reference("invoice", to: payment.terms.details.invoice, expansion)
+        reference("invoice", to: payment.shownInvoice, expansion)
     }
 
     /// A reference to a record whose id is made of its stem.

@@ -55,7 +55,8 @@ extension MerchantReader {
             receipt.merchantAddress = account.settings.profile.addressText
         }
         receipt.logo = try await logo().map { LogoAddress($0.id, of: $0.owner) }
-        if let id = payment.terms.details.session,
+        // The lines of a subscription lack its discounts and taxes, which its invoice shows.
+        if let id = payment.terms.details.session, payment.terms.details.invoice == nil,
             case .object(.checkout(let record)?) = try await ask(.checkout(.record(.session(id))))
         {
             receipt.order = record.terms

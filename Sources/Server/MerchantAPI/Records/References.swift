@@ -93,7 +93,7 @@ extension Expansion {
     fileprivate func references(of payment: Payment) -> [Reference] {
         var members: [(String, Reference?)] = [
             ("customer", payment.terms.details.customer.map { .customer($0) }),
-            ("invoice", payment.terms.details.invoice.map { .invoice($0) }),
+            ("invoice", payment.shownInvoice.map { .invoice($0) }),
             ("payment_method", payment.method.map { .method($0.id) }),
             ("payment_method", payment.capturedCharge.map { .method($0.method.id) }),
         ]

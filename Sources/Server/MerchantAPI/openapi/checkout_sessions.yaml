@@ -14,6 +14,7 @@ paths:
         - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
         - {name: payment_intent, in: query, schema: {$ref: "#/components/schemas/PaymentIntentId"}}
         - {name: payment_link, in: query, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - {name: subscription, in: query, schema: {$ref: "#/components/schemas/SubscriptionId"}}
         - {name: status, in: query, schema: {type: string, enum: [open, complete, expired]}}
         - name: customer_details
           in: query
@@ -52,6 +53,8 @@ paths:
               metadata: {style: deepObject, explode: true}
               payment_intent_data: {style: deepObject, explode: true}
               setup_intent_data: {style: deepObject, explode: true}
+              subscription_data: {style: deepObject, explode: true}
+              discounts: {style: deepObject, explode: true}
               customer_update: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
               allowed_payment_method_types: {style: deepObject, explode: true}
@@ -191,13 +194,43 @@ components:
         description: {$ref: "#/components/schemas/ShortText"}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
 
+    SessionSubscriptionData:
+      description: At most one of `billing_cycle_anchor`, `trial_end` and `trial_period_days`.
+      type: object
+      additionalProperties: false
+      properties:
+        billing_cycle_anchor: {$ref: "#/components/schemas/BillingTime"}
+        billing_mode:
+          type: object
+          additionalProperties: false
+          required: [type]
+          properties:
+            type: {type: string, enum: [classic, flexible]}
+        default_tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
+        description: {type: string, maxLength: 500}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        proration_behavior: {type: string, enum: [create_prorations, none]}
+        trial_end: {$ref: "#/components/schemas/BillingTime"}
+        trial_from_plan: {type: boolean}
+        trial_period_days: {type: integer, minimum: 0, maximum: 730}
+        trial_settings: {$ref: "#/components/schemas/TrialEndSettings"}
+
+    SessionDiscount:
+      type: object
+      additionalProperties: false
+      properties:
+        coupon: {type: [string, "null"]}
+        promotion_code: {type: [string, "null"]}
+
     SessionParameters:
-      description: The mode `payment` needs `line_items`, and `setup` has none.
+      description: >-
+        The modes `payment` and `subscription` need `line_items`, and `setup` has none. Only
+        `subscription` takes recurring prices, tax rates and `discounts`.
       type: object
       additionalProperties: false
       required: [mode]
       properties:
-        mode: {type: string, enum: [payment, setup]}
+        mode: {type: string, enum: [payment, setup, subscription]}
         line_items:
           type: array
           minItems: 1
@@ -212,7 +245,7 @@ components:
           items:
             type: string
             enum: [card, pix, sepa_debit, ideal, alipay, wechat_pay, upi, mobile_money]
-        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        submit_type: {type: string, enum: [auto, book, donate, pay, subscribe]}
         billing_address_collection: {type: string, enum: [auto, required]}
         custom_fields: {$ref: "#/components/schemas/CustomFieldsParameter"}
         shipping_address_collection: {$ref: "#/components/schemas/ShippingCountries"}
@@ -223,6 +256,13 @@ components:
         payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
         expand: {$ref: "#/components/schemas/ExpandCheckout"}
         setup_intent_data: {$ref: "#/components/schemas/SetupIntentData"}
+        allow_promotion_codes: {type: boolean}
+        payment_method_collection: {type: string, enum: [always, if_required]}
+        subscription_data: {$ref: "#/components/schemas/SessionSubscriptionData"}
+        discounts:
+          type: array
+          maxItems: 1
+          items: {$ref: "#/components/schemas/SessionDiscount"}
         customer_update:
           description: The page's entries that replace those of `customer` on completion.
           type: object
@@ -336,7 +376,7 @@ components:
         livemode: {type: boolean}
         locale: {type: [string, "null"]}
         metadata: {$ref: "#/components/schemas/Metadata"}
-        mode: {type: string, enum: [payment, setup]}
+        mode: {type: string, enum: [payment, setup, subscription]}
         payment_intent:
           anyOf:
             - $ref: "#/components/schemas/PaymentIntentId"
@@ -354,13 +394,13 @@ components:
             - {type: "null"}
         payment_status: {type: string, enum: [no_payment_required, paid, unpaid]}
         status: {type: string, enum: [open, complete, expired]}
-        submit_type: {type: [string, "null"], enum: [auto, book, donate, pay, null]}
+        submit_type: {type: [string, "null"], enum: [auto, book, donate, pay, subscribe, null]}
         success_url: {type: [string, "null"]}
         total_details:
           type: [object, "null"]
           additionalProperties: {type: integer}
           properties:
-            breakdown: {type: object, additionalProperties: {type: array, maxItems: 0}}
+            breakdown: {type: object, additionalProperties: {type: array}}
         ui_mode: {type: string, enum: [hosted_page]}
         url: {type: [string, "null"]}
         automatic_tax: {$ref: "#/components/schemas/Disabled"}
@@ -381,7 +421,7 @@ components:
           anyOf: [{$ref: "#/components/schemas/ShippingCountries"}, {type: "null"}]
         adaptive_pricing: {type: "null"}
         after_expiration: {type: "null"}
-        allow_promotion_codes: {type: "null"}
+        allow_promotion_codes: {type: [boolean, "null"]}
         billing_address_collection: {type: [string, "null"], enum: [required, null]}
         client_secret: {type: "null"}
         collected_information:
@@ -389,16 +429,24 @@ components:
         consent: {type: "null"}
         currency_conversion: {type: "null"}
         customer_account: {type: "null"}
-        discounts: {type: "null"}
-        invoice: {type: "null"}
+        discounts: {type: [array, "null"], items: {$ref: "#/components/schemas/SessionDiscount"}}
+        invoice:
+          anyOf:
+            - $ref: "#/components/schemas/InvoiceId"
+            - $ref: "#/components/schemas/Invoice"
+            - {type: "null"}
         origin_context: {type: "null"}
-        payment_method_collection: {type: "null"}
+        payment_method_collection: {type: [string, "null"], enum: [always, if_required, null]}
         payment_method_configuration_details: {type: "null"}
         permissions: {type: "null"}
         recovered_from: {type: "null"}
         saved_payment_method_options: {type: "null"}
         shipping_cost: {type: "null"}
-        subscription: {type: "null"}
+        subscription:
+          anyOf:
+            - $ref: "#/components/schemas/SubscriptionId"
+            - $ref: "#/components/schemas/Subscription"
+            - {type: "null"}
         wallet_options: {type: "null"}
 
     SessionList:

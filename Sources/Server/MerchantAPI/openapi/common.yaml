@@ -687,6 +687,7 @@ components:
           type: string
         product: {type: string}
         product_data: {$ref: "#/components/schemas/ProductData"}
+        recurring: {$ref: "#/components/schemas/RecurrenceParameter"}
 
     LineItemParameter:
       description: With either `price` or `price_data`.
@@ -698,6 +699,7 @@ components:
         price_data: {$ref: "#/components/schemas/PriceData"}
         quantity: {type: integer, minimum: 1, maximum: 999999}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        tax_rates: {$ref: "#/components/schemas/TaxRateIdList"}
 
     PaymentIntentData:
       type: object

@@ -38,6 +38,7 @@ paths:
               line_items: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
               payment_intent_data: {style: deepObject, explode: true}
+              subscription_data: {style: deepObject, explode: true}
               after_completion: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
               automatic_tax: {style: deepObject, explode: true}
@@ -87,6 +88,7 @@ paths:
               custom_fields: {style: deepObject, explode: true}
               shipping_address_collection: {style: deepObject, explode: true}
               phone_number_collection: {style: deepObject, explode: true}
+              subscription_data: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
       responses:
@@ -158,6 +160,16 @@ components:
         type: {type: string, enum: [hosted_confirmation]}
         hosted_confirmation: {$ref: "#/components/schemas/Confirmation"}
 
+    LinkSubscriptionData:
+      description: For a link with a recurring price. An update cannot change `description`.
+      type: object
+      additionalProperties: false
+      properties:
+        description: {type: string, maxLength: 500}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        trial_period_days: {type: integer, minimum: 0, maximum: 730}
+        trial_settings: {$ref: "#/components/schemas/TrialEndSettings"}
+
     PaymentLinkParameters:
       type: object
       additionalProperties: false
@@ -177,7 +189,7 @@ components:
           items:
             type: string
             enum: [card, pix, sepa_debit, ideal, alipay, wechat_pay, upi, mobile_money]
-        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        submit_type: {type: string, enum: [auto, book, donate, pay, subscribe]}
         billing_address_collection: {type: string, enum: [auto, required]}
         custom_fields: {$ref: "#/components/schemas/CustomFieldsParameter"}
         shipping_address_collection: {$ref: "#/components/schemas/ShippingCountries"}
@@ -192,6 +204,9 @@ components:
             - $ref: "#/components/schemas/RedirectCompletion"
             - $ref: "#/components/schemas/HostedCompletion"
         inactive_message: {type: string, maxLength: 500}
+        allow_promotion_codes: {type: boolean}
+        payment_method_collection: {type: string, enum: [always, if_required]}
+        subscription_data: {$ref: "#/components/schemas/LinkSubscriptionData"}
 
     PaymentLinkChange:
       type: object
@@ -206,6 +221,9 @@ components:
             - {type: string, enum: [""]}
         active: {type: boolean}
         inactive_message: {type: string, maxLength: 500}
+        allow_promotion_codes: {type: boolean}
+        payment_method_collection: {type: string, enum: [always, if_required]}
+        subscription_data: {$ref: "#/components/schemas/LinkSubscriptionData"}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
         billing_address_collection: {type: string, enum: [auto, required]}
         custom_fields: {$ref: "#/components/schemas/CustomFieldsParameter"}
@@ -231,7 +249,7 @@ components:
           anyOf:
             - $ref: "#/components/schemas/RedirectCompletion"
             - $ref: "#/components/schemas/HostedCompletion"
-        allow_promotion_codes: {type: boolean, enum: [false]}
+        allow_promotion_codes: {type: boolean}
         billing_address_collection: {type: string, enum: [auto, required]}
         currency: {$ref: "#/components/schemas/Currency"}
         customer_creation: {type: string, enum: [always, if_required]}
@@ -240,8 +258,8 @@ components:
         livemode: {type: boolean}
         metadata: {$ref: "#/components/schemas/Metadata"}
         payment_intent_data: {type: object}
-        payment_method_collection: {type: string, enum: [always]}
-        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        payment_method_collection: {type: string, enum: [always, if_required]}
+        submit_type: {type: string, enum: [auto, book, donate, pay, subscribe]}
         url: {type: string}
         automatic_tax: {$ref: "#/components/schemas/Disabled"}
         phone_number_collection: {$ref: "#/components/schemas/PhoneCollection"}
@@ -266,7 +284,7 @@ components:
         application_fee_percent: {type: "null"}
         on_behalf_of: {type: "null"}
         restrictions: {type: "null"}
-        subscription_data: {type: "null"}
+        subscription_data: {type: [object, "null"]}
         transfer_data: {type: "null"}
 
     PaymentLinkList:

@@ -15,6 +15,8 @@ public enum CheckoutCommand: Sendable {
     case updateSession(SessionID, SessionUpdate)
     /// Of the page, for an order of zero.
     case complete(CheckoutForm, payer: BillingDetails)
+    /// From version 23 on.
+    case subscribe(SubscribeCommand)
 
     /// Whether it needs the feature `checkoutDetails` of the cluster.
     public var hasDetails: Bool {
@@ -23,9 +25,33 @@ public enum CheckoutCommand: Sendable {
             terms.hasDetails || order != nil
         case .updateLink(_, let update): update.questions != QuestionsUpdate()
         case .pay(let form, _): form.hasDetails
-        case .updateSession, .complete: true
+        case .updateSession, .complete, .subscribe: true
         case .expireSession: false
         }
+    }
+}
+
+/// A command about a session or a link that sells a subscription.
+public indirect enum SubscribeCommand: Sendable {
+    case createSession(CheckoutTerms, expires: Timestamp?, SubscriptionOrder, OrderDraft)
+    /// Without a recurring price it makes the link of a single payment.
+    case createLink(CheckoutTerms, inactiveMessage: String?, SubscriptionOrder, OrderDraft)
+    /// Of the page, before `pay` or `complete`: fixes the amounts whose `fingerprint` is the form's
+    /// revision. Answered with the session, whose revision the next command needs.
+    case agree(CheckoutForm, code: String?)
+    /// Of the page, after a failure: gives the redemption of the session's coupon back.
+    case release(SessionID)
+}
+
+extension CheckoutTerms {
+    /// The number that a form sends back. For a subscription it follows from all that the payer
+    /// agrees to, as its amounts change without a new revision.
+    public var fingerprint: UInt64 {
+        guard let quote = subscription?.quote else { return revision }
+        var writer = ByteWriter()
+        writer.fields(questions, quote.due, quote.hasTrial, quote.promotionCode)
+        writer.fields(quote.renewalTotal, quote.lastingTotal)
+        return sha256Digest(of: writer.bytes).prefix(6).reduce(0) { $0 << 8 | UInt64($1) }
     }
 }
 
@@ -82,6 +108,12 @@ extension IdentifierStem {
 extension SessionID {
     /// The stem of the session's intent.
     package var intent: IdentifierStem { stem.derived(for: "intent") }
+
+    package var agreement: SubscriptionOrder.Agreement {
+        SubscriptionOrder.Agreement(
+            subscription: SubscriptionID(stem: stem.derived(for: "subscription")),
+            invoice: InvoiceID(stem: stem.derived(for: "invoice")))
+    }
 }
 
 public enum CheckoutQuery: Hashable, Sendable {
@@ -91,6 +123,8 @@ public enum CheckoutQuery: Hashable, Sendable {
     case list(CheckoutPage)
     /// The session or link with this `lineStem`. From version 18 on.
     case withLines(IdentifierStem)
+    /// A `view`, with a promotion code that the payer has entered. From version 23 on.
+    case viewWithCode(CheckoutSubject, String)
 }
 
 public enum CheckoutSubject: Hashable, Sendable {
@@ -122,6 +156,8 @@ public struct CheckoutPage: Hashable, Sendable {
     public var email: String?
     public var link: PaymentLinkID?
     public var payment: PaymentID?
+    /// From version 23 on.
+    public var subscription: SubscriptionID?
 
     public enum Status: String, Sendable, CaseIterable, BinaryCodable {
         case open, complete, expired
@@ -131,7 +167,7 @@ public struct CheckoutPage: Hashable, Sendable {
             case .link(let link): self = link.isActive ? .open : .expired
             case .session(let session):
                 switch session.status {
-                case .open: self = .open
+                case .open, .subscribing: self = .open
                 case .complete: self = .complete
                 case .expired: self = .expired
                 }
@@ -168,6 +204,9 @@ public struct CheckoutView: Hashable, Sendable {
     public var methods: [Instrument.Kind] = [.card]
     public var creditor: Creditor?
     public var attempt: PayerAttempt?
+    /// The promotion code that the query has named, as long as the quote does not have it. From
+    /// version 23 on.
+    public var unusedCode: String?
 
     public init(_ record: CheckoutRecord) {
         self.record = record

@@ -17,6 +17,7 @@ extension CheckoutCommand {
         case .updateLink(let id, let update): writer.fields(3, id, update)
         case .updateSession(let id, let update): writer.fields(83, id, update)
         case .complete(let form, let payer): writer.fields(84, form, payer)
+        case .subscribe(let command): writer.fields(118, command)
         case .pay(let form, let card):
             writer.fields(form)
             card.encode(to: &writer)
@@ -39,11 +40,44 @@ extension CheckoutCommand {
         case 3: self = .updateLink(try reader.field(), try reader.field())
         case 83: self = .updateSession(try reader.field(), try reader.field())
         case 84: self = .complete(try reader.field(), payer: try reader.field())
+        case 118: self = .subscribe(try reader.field())
         case 4, 5, ByteWriter.checkoutDetailsTag:
             // The first byte of a form is also the tag of its command.
             reader = start
             self = .pay(try reader.field(), try NewPaymentMethod(from: &reader, code))
         default: throw .invalid(what: "command about a checkout", offset: start.offset)
+        }
+    }
+}
+
+extension SubscribeCommand: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .createSession(let terms, let expires, let subscription, let order):
+            writer.fields(0, terms, expires)
+            writer.fields(subscription, order)
+        case .createLink(let terms, let message, let subscription, let order):
+            writer.fields(1, terms, message)
+            writer.fields(subscription, order)
+        case .agree(let form, let code): writer.fields(2, form, code)
+        case .release(let id): writer.fields(3, id)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0:
+            self = .createSession(
+                try reader.field(), expires: try reader.field(), try reader.field(),
+                try reader.field())
+        case 1:
+            self = .createLink(
+                try reader.field(), inactiveMessage: try reader.field(), try reader.field(),
+                try reader.field())
+        case 2: self = .agree(try reader.field(), code: try reader.field())
+        case 3: self = .release(try reader.field())
+        default: throw .invalid(what: "command about a subscription's page", offset: start)
         }
     }
 }
@@ -95,6 +129,7 @@ extension CheckoutQuery: BinaryCodable {
         case .view(let subject): writer.fields(1, subject)
         case .list(let page): writer.fields(2, page)
         case .withLines(let stem): writer.fields(84, stem)
+        case .viewWithCode(let subject, let code): writer.fields(118, subject, code)
         }
     }
 
@@ -105,6 +140,7 @@ extension CheckoutQuery: BinaryCodable {
         case 1: self = .view(try reader.field())
         case 2: self = .list(try reader.field())
         case 84: self = .withLines(try reader.field())
+        case 118: self = .viewWithCode(try reader.field(), try reader.field())
         default: throw .invalid(what: "query about a checkout", offset: start)
         }
     }
@@ -113,12 +149,13 @@ extension CheckoutQuery: BinaryCodable {
     func isAnswered(by reply: QueryReply, of owner: MerchantMode) -> Bool {
         switch (self, reply) {
         case (.record, .object(nil)), (.view, .object(nil)), (.list, .noSuchObject): true
-        case (.withLines, .object(nil)): true
+        case (.withLines, .object(nil)), (.viewWithCode, .object(nil)): true
         case (.withLines(let stem), .object(.checkout(let record)?)):
             record.owner == owner && record.lineStem == stem
         case (.record(let subject), .object(.checkout(let record)?)):
             record.owner == owner && CheckoutSubject(record) == subject
-        case (.view(let subject), .checkout(let view)):
+        case (.view(let subject), .checkout(let view)),
+            (.viewWithCode(let subject, _), .checkout(let view)):
             view.record.owner == owner && CheckoutSubject(view.record) == subject
         case (.list(let page), .objects(let records, _)):
             records.count <= page.limit
@@ -132,12 +169,14 @@ extension CheckoutQuery: BinaryCodable {
 
 extension CheckoutPage: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(subscription)
         writer.fields(isOfLinks, Int64(limit), cursor, isBefore)
         writer.fields(createdFrom, createdThrough, status)
         writer.fields(customer, email, link, payment)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        subscription = try reader.readBillingPrefix(SubscriptionID.self)
         isOfLinks = try reader.field()
         limit = try reader.readPageLimit()
         cursor = try reader.field()
@@ -154,6 +193,7 @@ extension CheckoutPage: BinaryCodable {
 
 extension CheckoutView: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(unusedCode)
         writer.fields(record, progress, merchantName)
         let flags: UInt8 =
             (takesCards ? 1 : 0) | (usesProcessorPage ? 2 : 0) | (awaitsWebhook ? 4 : 0)
@@ -166,6 +206,7 @@ extension CheckoutView: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        unusedCode = try reader.readBillingPrefix(String.self)
         record = try reader.field()
         progress = try reader.field()
         merchantName = try reader.field()

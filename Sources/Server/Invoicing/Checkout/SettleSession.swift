@@ -1,0 +1,80 @@
+import Billing
+import Cluster
+import Gateway
+import Payments
+import Primitives
+
+/// Ends the part of a session that its form has left open: creates its subscription, or gives its
+/// redemption back. It may be repeated.
+struct SettleSession: RecordCommand {
+    let id: SessionID
+    /// Whether the page has seen its card fail, so that the hold need not run out.
+    var isAfterFailure = false
+
+    func lanes(in context: CommandContext) async -> [Lane] {
+        await context.replica.lanes(ofSubscribing: id) + context.replica.lanes(ofCustomerOf: id)
+    }
+
+    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+        guard let session = await context.replica.session(id), session.owner == context.owner
+        else { throw .checkout(.noSuchSession) }
+        switch session.status {
+        case .subscribing(let since, let isCaptured):
+            return try await subscribe(
+                session, since: since, wasCaptured: isCaptured, in: context.shard)
+        case .open, .expired: return await release(session, in: context.shard)
+        case .complete: return .reply(.showing(session.record))
+        }
+    }
+
+    private func release(_ session: CheckoutSession, in shard: ShardGateway) async -> Change {
+        let now = shard.clock.now(isLive: session.owner.isLive)
+        guard let order = session.terms.subscription, var agreement = order.agreement,
+            let end = agreement.heldUntil
+        else { return .reply(.showing(session.record)) }
+        let isIdle = await shard.replica.progress(of: session).isIdle
+        var redemptions = Redemptions(shard)
+        if session.status == .expired || isIdle && (isAfterFailure || now >= end) {
+            await redemptions.giveBack(of: session)
+            agreement.heldUntil = nil
+        } else if now >= end {
+            agreement.heldUntil = now.advanced(byMilliseconds: Redemptions.holdMilliseconds)
+        } else {
+            return .reply(.showing(session.record))
+        }
+        let next = session.revised(order.quote, agreement)
+        return .commit(redemptions.facts + [next.fact(told: nil)], showing: next.record)
+    }
+
+    private func subscribe(
+        _ session: CheckoutSession, since: Timestamp, wasCaptured: Bool, in shard: ShardGateway
+    ) async throws(Refusal) -> Change {
+        var (payment, method) = (Payment?.none, PaymentMethod?.none)
+        if let id = session.payment { payment = await shard.replica.payment(id) }
+        if let id = session.cards.last { method = await shard.replica.method(id) }
+        // A restore may have lost the payment, and have kept the session that tells of its money.
+        let isLost = payment.map { $0.attempts.last?.method.id != session.cards.last } ?? true
+        var start = CheckoutBilling.Start(at: since, method: method?.id)
+        if let payment, !isLost {
+            start.progress = CollectionProgress(payment)
+        } else if wasCaptured, let due = session.terms.subscription?.quote.due {
+            start.progress = CollectionProgress(.succeeded(amount: due), version: 0)
+        }
+        let desk = BillingDesk(shard, of: session.owner, seed: session.id.encoded)
+        let found = await desk.run { [start] (context) throws(BillingStop) in
+            try CheckoutBilling.subscribe(session, start, in: context)
+        }
+        let decision = try found.result.mapError(Refusal.init).get()
+        let progress = isLost ? nil : CheckoutProgress(payment)
+        var isCaptured = wasCaptured
+        if case .succeeded(_, _, let hasMoney)? = progress { isCaptured = hasMoney }
+        let discount = decision.shown.flatMap(Subscription.init(record:))?.discounts.first
+        let next = session.subscribed(isCaptured: isCaptured, discount: discount)
+        var facts = await desk.facts(of: decision) + [next.fact(told: .sessionCompleted)]
+        // The bank has answered between the two entries.
+        if case .declined? = progress {
+            facts.append(.recordTold(next.record, .sessionPaymentFailed))
+        }
+        return .commit(facts, showing: next.record)
+    }
+}

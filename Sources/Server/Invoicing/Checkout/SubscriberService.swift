@@ -1,0 +1,91 @@
+import Cluster
+package import Environment
+package import Gateway
+package import Payments
+import Primitives
+
+/// Runs the sessions and links that sell subscriptions. Their cards are the gateway's, as those of
+/// every session.
+///
+///     a page ─▶ quoted
+///     a form ─▶ AgreeToQuote ─▶ payment or setup ─┬─▶ subscribing ─▶ SettleSession ─▶ complete
+///                                                 └─▶ failed, expired ─▶ SettleSession
+///
+/// Everything that can refuse a payer is checked before the card. A session that is `subscribing`
+/// is due, so that any leader creates its subscription, and that entry completes it.
+package actor SubscriberService: SubscriberRole {
+    package nonisolated let loop: any NodeLoop
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        loop.asUnownedSerialExecutor()
+    }
+    private let shard: ShardGateway
+
+    package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+
+    package func run(_ command: SubscribeCommand, in context: CommandContext) async -> CommandReply
+    {
+        switch command {
+        case .createSession(let terms, let expires, let order, let draft):
+            return await context.commit(
+                SellSubscription(
+                    page: .session(expires: expires), terms: terms, order: order, draft: draft))
+        case .createLink(let terms, let message, let order, let draft):
+            return await context.commit(
+                SellSubscription(
+                    page: .link(inactiveMessage: message), terms: terms, order: order, draft: draft)
+            )
+        case .agree(let form, let text):
+            let subject: CheckoutSubject =
+                switch form.source {
+                case .session(let id): .session(id)
+                case .link(let id, _): .link(id)
+                }
+            let terms = await shard.replica.record(subject, of: context.owner)?.terms
+            let code = await Quoter(shard, of: context.owner).code(named: text, under: terms)
+            return await context.commit(AgreeToQuote(form: form, code: code))
+        case .release(let id):
+            return await context.commit(SettleSession(id: id, isAfterFailure: true))
+        }
+    }
+
+    package func quoted(_ given: CheckoutView) async -> CheckoutView {
+        var view = given
+        view.unusedCode = nil
+        let quoter = Quoter(shard, of: view.record.owner)
+        // The amounts of a form that is under way or has succeeded stay as they were agreed.
+        guard view.takesCards, view.progress.isIdle else { return view }
+        let code = await quoter.code(named: given.unusedCode, under: view.record.terms)
+        let quote: SubscriptionQuote?
+        switch view.record {
+        case .link(let link):
+            quote = await quoter.quote(link.terms, code: code)
+            if let quote { view.record = .link(link.showing(quote)) }
+        case .session(let session):
+            quote = await quoter.quote(session, code: code)
+            if let quote { view.record = .session(session.showing(quote)) }
+        }
+        if code == nil || quote?.promotionCode != code?.id { view.unusedCode = given.unusedCode }
+        // A coupon has run out, or the customer has changed so that no subscription could begin.
+        view.takesCards = quote != nil
+        let methods = CheckoutMethods(of: view.record.terms)
+        let enabled = await shard.replica.methodConfiguration(of: view.record.owner).enabled
+        view.methods = methods.usable(orElse: enabled)
+        return view
+    }
+
+    package func settle(_ id: SessionID) async {
+        guard let session = await shard.replica.session(id) else { return }
+        _ = await CommandContext(shard, of: session.owner).commit(SettleSession(id: id))
+    }
+
+    /// The payer waits, so the scheduler's next tick would be too late.
+    package nonisolated func committed(_ events: [ShardEvent]) {
+        for case .recordChanged(.checkout(.session(let session)), _) in events {
+            let isHeld = session.terms.subscription?.agreement?.heldUntil != nil
+            guard session.isSubscribing || session.status == .expired && isHeld else { continue }
+            onLoop { $0.start(session.id) }
+        }
+    }
+
+    private func start(_ id: SessionID) { _ = Task { await settle(id) } }
+}
