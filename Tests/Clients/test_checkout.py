@@ -305,7 +305,7 @@ def test_lists_have_filters_and_pages(other):
 @pytest.mark.parametrize(
     "changes,param,words",
     [
-        ({"mode": "subscription"}, "mode", "Subscriptions are not supported"),
+        ({"mode": "subscription"}, "line_items", "at least one recurring price"),
         ({"line_items": [{"price": "price_1", "quantity": 1}]}, "line_items[0][price]", "No such"),
         ({"line_items": []}, "line_items", "Missing"),
         ({"line_items": [line(500)] * 101}, "line_items", "up to 100"),

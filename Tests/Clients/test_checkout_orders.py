@@ -214,7 +214,6 @@ def test_prices_that_cannot_be_bought_are_refused_by_name(shop: Merchant) -> Non
         (data(product=foreign.product, unit_amount=5), "[price_data][product]: No such product"),
         (data(product=retired.product, unit_amount=5), "[price_data][product]: This line item"),
         (data(product=good.product, unit_amount_decimal="1.5"), "[price_data][unit_amount_dec"),
-        (data(recurring={"interval": "month"}), "[price_data][recurring]: Received"),
     ]:
         order = {"line_items": [stored(good), second]}
         assert refusal(new_session, v1, 0, **order).startswith(f"line_items[1]{words}")
