@@ -17,6 +17,7 @@ public struct GatewayMetrics: Sendable {
     private let reports: MetricRegistry.Counter
     private let retention: MetricRegistry.Counter
     private let privacyJobs: MetricRegistry.Counter
+    package let invoiceEvents: MetricRegistry.Counter
     let deviceSales: MetricRegistry.Counter
     private let refusedDeferrals: MetricRegistry.Counter
     private let breaks: MetricRegistry.Gauge
@@ -48,6 +49,8 @@ public struct GatewayMetrics: Sendable {
         privacyJobs = registry.counter(
             "sunny_privacy_jobs_total", "Privacy jobs that have ended.",
             labels: "kind", "status")
+        invoiceEvents = registry.counter(
+            "sunny_invoice_events_total", "Committed events of invoices.", labels: "event")
         deviceSales = registry.counter(
             "sunny_device_sales_total", "Uploaded sales, without repeats.",
             labels: "outcome")

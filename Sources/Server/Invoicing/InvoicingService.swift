@@ -5,6 +5,7 @@ package import Gateway
 package import Payments
 import Primitives
 import StateStore
+import Telemetry
 
 /// Runs a shard's subscriptions and invoices: their commands, their timers and test clocks.
 ///
@@ -102,7 +103,7 @@ package actor InvoicingService: BillingRole {
 
     // MARK: Timers
 
-    package nonisolated var dueKinds: [RecordKind] { [.subscription, .invoice, .testClock] }
+    package nonisolated let dueKinds: [RecordKind] = [.subscription, .invoice, .testClock]
 
     package func perform(due id: RecordID) async {
         guard id.kind == .testClock else { return await runChain(from: id) }
@@ -114,12 +115,21 @@ package actor InvoicingService: BillingRole {
     }
 
     package nonisolated func committed(_ events: [ShardEvent]) {
-        for case .recordChanged(let record, _) in events {
-            switch record {
-            case .subscription, .invoice, .testClock: onLoop { $0.follow(record) }
+        for event in events {
+            switch event {
+            case .recordChanged(let record, let type) where dueKinds.contains(record.kind):
+                if let type { count(type) }
+                onLoop { $0.follow(record) }
+            case .recordTold(_, let type): count(type)
             default: continue
             }
         }
+    }
+
+    private nonisolated func count(_ type: EventType) {
+        let prefix = "invoice."
+        guard type.name.hasPrefix(prefix) else { return }
+        shard.metrics.invoiceEvents.add(1, String(type.name.dropFirst(prefix.count)))
     }
 
     /// Starts work that is due at once, ahead of the scheduler's next pass.

@@ -107,6 +107,8 @@ public struct ChaosLoad: Sendable {
     public var storedMegabytes = 0
     /// The shop's devices, each of which queues a sale every second.
     public var deviceCount = 0
+    /// The shop's daily subscriptions, which all renew at each `day-end`.
+    public var subscriptionCount = 0
 }
 
 /// The operations of a load, in per cent; nil for the usual share.

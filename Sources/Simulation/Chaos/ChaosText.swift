@@ -146,6 +146,8 @@ extension ChaosLoad {
             hasWebhooks ? nil : "The shop takes no webhooks.",
             storedMegabytes > 0 ? "The shop's shard has \(storedMegabytes) MB before." : nil,
             deviceCount > 0 ? "Each device sells once a second; the shop has \(deviceCount)." : nil,
+            subscriptionCount > 0
+                ? "At each day's end the shop renews subscriptions: \(subscriptionCount)." : nil,
         ]
         return sentences.compactMap { $0 }
     }

@@ -99,6 +99,9 @@ extension ChaosFault {
                 "the first version has no edges or devices", "remove cluster.edges and load.devices"
             )
         }
+        if self == .upgrade || self == .restore, load.subscriptionCount > 0 {
+            return ("subscriptions cannot join \(rawValue)", "remove load.subscriptions")
+        }
         if needsProcessor, !cluster.hasProcessors {
             return ("an ISO 8583 host has no \(rawValue)", "write cluster.acquirers: [adyen]")
         }

@@ -137,6 +137,7 @@ public enum ScenarioFile {
             "load",
             keys: [
                 "rate", "duration", "mix", "merchants", "retries", "webhooks", "stored", "devices",
+                "subscriptions",
             ])
         let rate = try section.value(
             "rate", expecting: "payments a second, such as 5/s or 0.5/s", else: 50
@@ -163,7 +164,8 @@ public enum ScenarioFile {
             merchantCount: try section.integer("merchants", in: 1...50, else: 1),
             retryCount: try section.has("retries") ? section.integer("retries", in: 0...100) : nil,
             hasWebhooks: try section.flag("webhooks", else: true), storedMegabytes: stored,
-            deviceCount: try section.integer("devices", in: 0...10, else: 0))
+            deviceCount: try section.integer("devices", in: 0...10, else: 0),
+            subscriptionCount: try section.integer("subscriptions", in: 0...1000, else: 0))
     }
 
     private static func readMix(_ load: ConfigurationSection) throws(CommandFailure) -> ChaosMix {

@@ -20,8 +20,8 @@ package struct BenchCommand: ParsableCommand {
             separate demo in DIR. If etcd is on PATH, it is measured under a similar load.
             """,
         subcommands: [
-            PaymentsBenchCommand.self, LakeBenchCommand.self, BenchMemberCommand.self,
-            BenchEchoCommand.self,
+            PaymentsBenchCommand.self, SubscriptionsBenchCommand.self, LakeBenchCommand.self,
+            BenchMemberCommand.self, BenchEchoCommand.self,
         ])
 
     @OptionGroup var place: BenchFolderOption

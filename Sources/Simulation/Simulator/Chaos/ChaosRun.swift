@@ -15,6 +15,8 @@ package final class ChaosRun {
     private let front: any GatewayFront
     private let injector: any FaultInjector
     let customers: ChaosCustomers
+    /// The back-end has them enrolled before the start, and audited at the end.
+    package let subscribers: ChaosSubscribers
     /// Set before the start, where others than `customers` make the load.
     lazy var load: any ChaosTraffic = customers
     private var state = State.waiting
@@ -50,6 +52,7 @@ package final class ChaosRun {
         self.front = front
         self.injector = injector
         customers = ChaosCustomers(scenario, front, otherKeys: otherKeys)
+        subscribers = ChaosSubscribers(scenario, front)
         conductor = ChaosConductor(scenario)
         view = ClusterView(places: scenario.cluster.places)
         clockOffsets = scenario.cluster.places.map { _ in .zero }

@@ -134,7 +134,10 @@ private final class SimulatedStage: ChaosStage {
             _ = try world.run(limit: world.elapsed + .seconds(10)) { shop.isListening }
         }
         devices.register()
-        guard try wait(until: { devices.areReady }) else { return false }
+        run.subscribers.enroll()
+        guard try wait(until: { devices.areReady && run.subscribers.areEnrolled }) else {
+            return false
+        }
         SimulatedMonitor(gateway, run).start()
         try world.run(for: .milliseconds(100))
         return true
@@ -149,6 +152,8 @@ private final class SimulatedStage: ChaosStage {
     /// The liveness phase: nothing is broken any more, and everything has to come to rest.
     private func settle() throws -> [String] {
         devices.close()
+        run.subscribers.audit()
+        _ = try world.run(limit: world.elapsed + .seconds(240)) { run.subscribers.areAudited }
         try processors?.closeDay()
         let final = try GatewayScenario.settle(gateway, until: world.elapsed + .seconds(240)) {
             if run.isAtRest, !devices.areDone { try processors?.resendOfflinePayments() }
@@ -161,6 +166,7 @@ private final class SimulatedStage: ChaosStage {
             .violations(money: processors?.violations(final))
         if let shop { found += try inspection.eventViolations(final, of: shop) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        found += run.subscribers.violations
         return found + devices.violations + gateway.links.violations + injector.unexpectedEnds
     }
 }

@@ -32,6 +32,14 @@ struct LoadResult: Sendable {
         latencies.record(min(Self.latencyMax, UInt64(clamping: latency.nanoseconds / 1000)))
     }
 
+    /// Adds a later load of the same traffic.
+    mutating func add(_ other: LoadResult) {
+        (doneCount, timelyCount) = (doneCount + other.doneCount, timelyCount + other.timelyCount)
+        (failureCount, shedCount) = (failureCount + other.failureCount, shedCount + other.shedCount)
+        (seconds, firstFailure) = (seconds + other.seconds, firstFailure ?? other.firstFailure)
+        latencies.add(other.latencies)
+    }
+
     /// A failed request has the latency of a timeout: fast errors must not improve a percentile.
     mutating func fail(count: Int = 1) {
         guard count > 0 else { return }

@@ -247,11 +247,24 @@ final class SunnyCluster {
     }
 
     /// The sum of a metric of the first node, over its labels.
-    func total(_ metric: String) -> Double {
-        let body: [UInt8] = (try? LocalHTTP.get("/metrics", from: admin(of: 0)))?.body ?? []
+    func total(_ metric: String) -> Double { sum(of: metric + "{", at: 0) }
+
+    /// The sum of one series over all nodes.
+    func sum(of series: String) -> Double { nodes.map { sum(of: series, at: $0) }.reduce(0, +) }
+
+    private func sum(of prefix: String, at node: Int) -> Double {
+        let body: [UInt8] = (try? LocalHTTP.get("/metrics", from: admin(of: node)))?.body ?? []
         return String(decoding: body, as: UTF8.self).split(separator: "\n")
-            .filter { $0.hasPrefix(metric + "{") }
+            .filter { $0.hasPrefix(prefix) }
             .compactMap { $0.split(separator: " ").last.flatMap { Double($0) } }.reduce(0, +)
+    }
+
+    /// Moves the test clock, and does not wait for the work that this brings.
+    func advanceClock(by step: Duration) throws {
+        _ = try command([
+            "clock", "advance", "\(step.components.seconds)s", "--timeout", "0s", "--admin",
+            "\(admin(of: 0))", "--operator", folder.operatorFolder,
+        ])
     }
 
     /// Fails unless the nodes and the acquirers agree about every payment.

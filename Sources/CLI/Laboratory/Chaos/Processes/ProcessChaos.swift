@@ -78,11 +78,18 @@ final class ProcessChaos {
             }
         }
         front.run(for: .seconds(30)) { run.view.leader != nil && areAllReady }
+        run.subscribers.enroll()
+        guard front.run(for: .seconds(120), until: { run.subscribers.areEnrolled }) else {
+            return run.observation(violations: ["the subscriptions were not made"] + front.failures)
+        }
         run.start()
         while !front.run(for: .milliseconds(50), until: { run.isOver }) {
             if isInterrupted() { run.abort("by hand") }
         }
         var found = settle()
+        run.subscribers.audit()
+        front.run(for: .seconds(240)) { run.subscribers.areAudited }
+        found += run.subscribers.violations
         if let endpoint {
             found += eventViolations()
             let _: APIObject? = call("DELETE", "/v1/webhook_endpoints/\(endpoint.id)")

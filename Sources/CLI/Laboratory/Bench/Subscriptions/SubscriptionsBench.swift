@@ -1,0 +1,95 @@
+import CommandKit
+import ConfigText
+import Environment
+import Glibc
+
+/// Measures one shard's renewals beside payments, and the cost of subscriptions that wait.
+struct SubscriptionsBench {
+    let cluster: SunnyCluster
+    /// The length of a measurement without renewals.
+    let seconds: Double
+
+    /// Progress is read this often, which is also the precision of the times.
+    private static let sliceSeconds = 3.0
+    /// Longer than a tick of the scheduler.
+    private static let stallSeconds = 120.0
+    /// The second part fills twice as fast as with a customer for each.
+    private static let waitingPerCustomer = 50
+
+    private var addresses: [SocketAddress] {
+        cluster.nodes.map { cluster.address(of: $0, isTLS: false) }
+    }
+
+    func measureRenewals(_ count: Int, beside rate: Int) throws {
+        print("\(count) subscriptions that renew at one moment, beside \(rate) payments a second")
+        let shop = try SubscriptionShop(cluster.makeMerchant().shop.key, at: addresses)
+        let payments = LoadTraffic(
+            addresses: addresses, connectionCount: 48, perSecond: Double(rate),
+            makeClient: try cluster.makeMerchant().shop.clients(.only(.pay)))
+        // Far enough ahead for the fill, and too near for a day's settlement.
+        let start = Int(time(nil)) + 7200
+        try shop.subscribe(count, perCustomer: 1, trialEnd: start)
+        ProcessUse(cluster.pids).waitUntilQuiet()
+        _ = LoadGenerator.run(payments, for: .seconds(seconds / 3))
+        report("payments alone", LoadGenerator.run(payments, for: .seconds(seconds)))
+        try night(
+            "until all periods have begun", .seconds(start - Int(time(nil)) + 5), "created", count,
+            payments)
+        try night("until all are finalized and charged", .seconds(3600), "paid", count, payments)
+        try cluster.reconcile()
+    }
+
+    /// Moves the test clock, and takes payments until so many invoices have had the event.
+    private func night(
+        _ name: String, _ step: Duration, _ event: String, _ count: Int, _ payments: LoadTraffic
+    ) throws {
+        func done() -> Int {
+            Int(cluster.sum(of: "sunny_invoice_events_total{event=\"\(event)\"}"))
+        }
+        let (before, begun) = (done(), ContinuousClock.now)
+        try cluster.advanceClock(by: step)
+        var (result, progress) = (LoadResult(), (count: 0, at: begun))
+        while progress.count < count {
+            result.add(LoadGenerator.run(payments, for: .seconds(Self.sliceSeconds)))
+            if case let now = done() - before, now > progress.count { progress = (now, .now) }
+            guard .now - progress.at < .seconds(Self.stallSeconds) else {
+                throw CommandFailure(
+                    .failed, "only \(progress.count) of \(count) invoices are \(event)",
+                    at: cluster.folder.logs, remedy: "run with --dir, which keeps these logs")
+            }
+        }
+        report("\(name): \((progress.at - begun).components.seconds) s", result)
+    }
+
+    private func report(_ name: String, _ result: LoadResult) {
+        let (p50, p99) = (result.milliseconds(at: 50), result.milliseconds(at: 99))
+        print(
+            BenchText.row(
+                name,
+                "p50 \(BenchText.format(p50, 1)) ms, p99 \(BenchText.format(p99, 1)) ms, "
+                    + "\(result.failureCount) failed"))
+    }
+
+    /// Caches have bounds, so the growth from a tenth to all of them is the cost of waiting.
+    func measureWaiting(_ count: Int) throws {
+        print("subscriptions that are not due: the processor time of all nodes, the largest node")
+        let shop = try SubscriptionShop(cluster.makeMerchant().shop.key, at: addresses)
+        let start = Int(time(nil)) + 300 * 86_400
+        var done = 0
+        for goal in Set([0, count / 10, count]).sorted() {
+            try shop.subscribe(goal - done, perCustomer: Self.waitingPerCustomer, trialEnd: start)
+            done = goal
+            // A shard rests once it has been quiet for two ticks of its scheduler.
+            usleep(UInt32(seconds * 1e6))
+            let use = ProcessUse(Array(cluster.pids.prefix(cluster.nodes.count)))
+            let before = use.seconds.reduce(0, +)
+            usleep(UInt32(seconds * 1e6))
+            let percent = 100 * (use.seconds.reduce(0, +) - before) / seconds
+            let megabytes = (use.residentBytes.map(\.own).max() ?? 0) / 1e6
+            print(
+                BenchText.row(
+                    "\(goal) subscriptions",
+                    "\(BenchText.format(percent, 2)) % of a core, \(Int(megabytes)) MB"))
+        }
+    }
+}
