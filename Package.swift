@@ -621,8 +621,8 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "Archive", "CAllocations", "Clearing", "Cluster", "Connectors", "Dialects",
-                "Environment",
+                "Archive", "CAllocations", "Clearing", "Cluster", "Connectors", "Deliveries",
+                "Dialects", "Environment",
                 "FraudLab", "ISO8583", "Insight", "Law", "Lifecycle", "Links", "Node", "Packs",
                 "Payments", "Primitives", "Queries", "Requests", "Resilience", "Risk", "Rules",
                 "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",

@@ -460,6 +460,25 @@ groups:
             Payouts and refunds wait after a restore. Run `sunny backup window`. See
             docs/reference/cluster/window-of-doubt.md.
           runbook: docs/reference/alerts.md#sunnywindowofdoubt
+      - alert: SunnyInvoicesHeld
+        expr: sunny_invoices_held > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Invoices are not collected after a restore. Tell their merchants."
+          description: >-
+            The original of a restored cluster may have charged these invoices, so Sunny does not.
+            Run `sunny backup window`, and tell the merchants to check their open invoices.
+          runbook: docs/reference/alerts.md#sunnyinvoicesheld
+      - alert: SunnyRenewalsOverdue
+        expr: sunny_billing_overdue > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Renewals are late. Run sunny links check."
+          description: >-
+            Renewals or their payments are over ten minutes late. Run `sunny links check`, and see
+            whether the shard is overloaded.
+          runbook: docs/reference/alerts.md#sunnyrenewalsoverdue
       - alert: SunnySanctionsHit
         expr: sunny_sanctions_hits > 0
         labels: {severity: warning}

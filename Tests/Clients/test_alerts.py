@@ -62,6 +62,8 @@ SERIES_ALERTS = {
     "WorkRepeated": ('sunny_retry_seconds{work="effect"}', "900+0", "0+15"),
     "PaymentsDeferred": ("sunny_deferred_payments", "0+0", "1+0"),
     "WindowOfDoubt": ("sunny_restore_doubts", "0+0", "1+0"),
+    "InvoicesHeld": ("sunny_invoices_held", "0+0", "1+0"),
+    "RenewalsOverdue": ("sunny_billing_overdue", "0+0", "1+0"),
     "SanctionsHit": ("sunny_sanctions_hits", "0+0", "1+0"),
     "CanaryRolledBack": ("sunny_canary_rolled_back", "0+0", "1+0"),
     "RetentionOverdue": ("sunny_retention_overdue", "0+0", "1+0"),

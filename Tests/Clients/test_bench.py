@@ -191,3 +191,10 @@ def test_a_wrong_option_is_named(options: str, code: int) -> None:
     assert (done.returncode, done.stdout) == (code, "")
     error = " ".join(map(str, json.loads(done.stderr)["error"].values()))
     assert any(word in error for word in options.split())
+
+
+def test_subscriptions_renew_beside_payments_and_wait(tmp_path: Path):
+    sizes = "--renewals 20 --waiting 20 --nodes 1 --rate 5 --period 1s"
+    done = run("bench", "subscriptions", *sizes.split(), "--dir", tmp_path, timeout=180)
+    assert done.returncode == 0, done.stderr
+    assert done.stdout.count(" 0 failed") == 3 and done.stdout.count(" % of a core") == 3

@@ -11,7 +11,7 @@ enum CommandCase: CaseIterable {
     case account, createCustomer, updateCustomer, attachMethod, detachMethod
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
-    case returnFromProcessor, lists, catalog, oauth, spend, device, storedCard
+    case returnFromProcessor, lists, catalog, oauth, spend, device, storedCard, billing, terms
 
     init(_ command: MerchantCommand) {
         self =
@@ -52,6 +52,8 @@ enum CommandCase: CaseIterable {
             case .rules: .rules
             case .lists: .lists
             case .catalog: .catalog
+            case .billing: .billing
+            case .terms: .terms
             case .oauth: .oauth
             case .spend: .spend
             case .device: .device
@@ -94,7 +96,7 @@ enum QueryCase: CaseIterable {
     case key, account, record, objects, charges, refunds, customerPayments, event, events, search
     case lists
     case disputes, fraudWarnings, money, checkout, console, reviews, offer, catalog, methods,
-        offline
+        offline, billing
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -124,6 +126,7 @@ enum QueryCase: CaseIterable {
         case .methods: self = .methods
         case .offline: self = .offline
         case .catalog: self = .catalog
+        case .billing: self = .billing
         case .lists: self = .lists
         case .payments(let page):
             self =
@@ -140,7 +143,7 @@ enum ReplyCase: CaseIterable {
     case payment, declined, incrementDeclined, refund, paymentMethod, refused, failure
     case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure, report
     case record, key, object, objects, parts, noSuchObject, events, transactions, contents
-    case checkout, offer, methods, offline
+    case checkout, offer, methods, offline, refusedQuery
 
     init(_ answer: MerchantAnswer) {
         switch answer {
@@ -173,6 +176,7 @@ enum ReplyCase: CaseIterable {
                 case .events: .events
                 case .transactions: .transactions
                 case .contents: .contents
+                case .refused: .refusedQuery
                 case .checkout: .checkout
                 case .offer: .offer
                 case .methods: .methods

@@ -46,6 +46,21 @@ import Testing
         #expect(fits(refusal, WireSamples.request(other)))
     }
 
+    @Test("a decline answers a billing command only if it is of the owner's invoice")
+    func invoiceDeclines() {
+        let id = BillingSamples.draft(1).id
+        let command = MerchantCommand.object(.billing(.payInvoice(id, InvoiceAttempt())))
+        var terms = WireSamples.terms
+        terms.details.invoice = id
+        let own = Payment(
+            PaymentCreated(
+                id: Self.held.id, merchant: Self.held.merchant, isLive: true, at: Samples.now,
+                terms: terms, clientSecret: "secret", method: nil))
+        #expect(fits(.declined(own, attempt: 0), WireSamples.request(command)))
+        #expect(!fits(.declined(own, attempt: 0), WireSamples.request(command, isLive: false)))
+        #expect(!fits(.declined(WireSamples.declined, attempt: 0), WireSamples.request(command)))
+    }
+
     @Test("a payment method answers the command that makes one, and no other")
     func methods() {
         let creation = MerchantCommand.createPaymentMethod(WireSamples.newMethod(code: nil))

@@ -96,7 +96,7 @@ enum WireSamples {
             ),
             ("cancelRefund", .cancelRefund(payment, number: 61)),
         ] + objectCommands + moneyCommands + checkoutCommands + consoleCommands + radarCommands
-        + catalogCommands + oauthCommands + deviceCommands
+        + catalogCommands + oauthCommands + deviceCommands + billingCommands
 
     static let queries: [(name: String, query: MerchantQuery)] =
         [
@@ -122,7 +122,7 @@ enum WireSamples {
             ),
         ] + objectQueries + moneyQueries + checkoutQueries + consoleQueries + radarQueries
         + [("offer", .offer), ("methods", .methods), ("offline", .offline)]
-        + catalogQueries + oauthQueries + deviceQueries
+        + catalogQueries + oauthQueries + deviceQueries + billingQueries
 
     static let asks: [(name: String, ask: MerchantAsk)] =
         commands.map { ($0.name, .command(request($0.command))) }
@@ -240,7 +240,7 @@ extension WireSamples {
             ("methods", QueryReply.methods(MethodOffer(enabled: [.card, .pix]))),
             ("offline", QueryReply.offline(OfflineStanding(OfflineTerms(isEnabled: true)))),
         ]
-        + catalogReplies + oauthReplies + deviceReplies
+        + catalogReplies + oauthReplies + deviceReplies + billingReplies
 
     static let answers: [(name: String, answer: MerchantAnswer)] =
         commandReplies.map { ($0.name, .command($0.reply)) }

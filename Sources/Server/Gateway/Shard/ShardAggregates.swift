@@ -96,7 +96,7 @@ extension AggregateKey {
         AggregateKey(group: group, kind: .method, name: AggregateName(id.stem))
     }
 
-    static func idempotency(_ claim: IdempotencyClaim, in group: GroupID) -> AggregateKey {
+    package static func idempotency(_ claim: IdempotencyClaim, in group: GroupID) -> AggregateKey {
         AggregateKey(
             group: group, kind: claim.isMinted ? .mintedIdempotency : .idempotency,
             name: AggregateName(hexadecimal: claim.keyDigest))
@@ -147,7 +147,7 @@ extension AggregateKey {
         AggregateKey(group: group, kind: .feedPage, id: "\(owner.text):\(index)")
     }
 
-    static func eventCopy(
+    package static func eventCopy(
         _ owner: MerchantMode, _ number: UInt64, in group: GroupID
     ) -> AggregateKey {
         AggregateKey(group: group, kind: .eventCopy, id: "\(owner.text):\(number)")
