@@ -266,13 +266,6 @@ model: system-long ## Explore every order of events, within larger bounds, and p
 mutants: ## Plant known bugs in a copy of the sources, and see that each is found.
 	$(COMPILERS) python3 Tests/Mutants/run.py --scratch "$(abspath $(SUNNY_SCRATCH))/mutants" $(ARGS)
 
-.PHONY: test-seams
-test-seams: web $(BUILD_INFO) ## Add a record with a timer to a copy of the sources, and simulate it.
-	python3 Tests/Seams/invoices.py "$(SUNNY_SCRATCH)/seams"
-	$(SWIFT_BUILD) --package-path "$(SUNNY_SCRATCH)/seams/package" $(BUILD_FLAGS) \
-	  --scratch-path "$(SUNNY_SCRATCH)/seams/build" --product invoice-check
-	"$(SUNNY_SCRATCH)/seams/build/debug/invoice-check"
-
 # One each for processes, connections, disks, the acquirer and an upgrade's restarts.
 PROXIED := leader-killed minority-partitioned disk-full acquirer-silent-mid-authorization \
   rolling-restart

@@ -1,6 +1,5 @@
 import Environment
 import Gateway
-import Payments
 import Primitives
 import Simulator
 import Testing
@@ -8,25 +7,16 @@ import Testing
 /// The calls that the services "a" and "b" of each gateway have got.
 //
 // Proof of `Sendable`: a simulation runs on one thread, and the test reads this after its end.
-private final class CallRecorder: ChargingRecords, @unchecked Sendable {
-    private let records = SessionCharges()
+private final class CallRecorder: @unchecked Sendable {
     var calls: [[String]] = []
 
     func services(of shard: ShardGateway) -> [any ShardService] {
         let gateway = calls.count
         calls.append([])
-        return records.services(of: shard)
-            + ["a", "b"].map { name in
-                RecordedService(shard.loop) { self.calls[gateway].append("\($0) \(name)") }
-            }
+        return ["a", "b"].map { name in
+            RecordedService(shard.loop) { self.calls[gateway].append("\($0) \(name)") }
+        }
     }
-
-    func record(
-        _ stem: IdentifierStem, of owner: MerchantMode, paying terms: PaymentTerms,
-        with card: PaymentMethodID, at due: Timestamp
-    ) -> MerchantRecord { records.record(stem, of: owner, paying: terms, with: card, at: due) }
-
-    func payment(of record: MerchantRecord) -> PaymentID? { records.payment(of: record) }
 }
 
 private actor RecordedService: ShardService {
@@ -48,7 +38,8 @@ private actor RecordedService: ShardService {
     @Test("services begin and open in the list's order, and end in reverse")
     func order() throws {
         let recorder = CallRecorder()
-        #expect(try TimerScenario.run(seed: 1, recorder) == [])
+        let verdict = try BillingScenario.run(seed: 1, stepCount: 4) { recorder.services(of: $0) }
+        #expect(verdict.violations == [])
         let steps = [
             ("begin a, begin b", "B"), ("open a, open b", "O"), ("flush a, flush b", "F"),
             ("end b, end a", "E"),

@@ -65,6 +65,8 @@ private enum PlayedWorld: String, CaseIterable {
     case methods
     /// Three nodes without card numbers, whose cards stay at Stripe and Adyen.
     case cards
+    /// Three nodes that bill subscriptions, through faults and a restore.
+    case billing
     /// Three to six nodes whose shards split, and which are replaced.
     case growth
     /// Three nodes that hand the cluster to three others.
@@ -135,6 +137,8 @@ private enum PlayedWorld: String, CaseIterable {
                     PayerExplorer($0).violations.min()
                 }.first
             case .methods: return try MethodScenario.run(seed: seed).violations.first
+            case .billing:
+                return try BillingScenario.run(seed: seed, stepCount: 4).violations.first
             case .cards: return try SavedCardScenario.run(seed: seed).violations.first
             case .releases: return try ReleaseScenario.run(seed: seed).violations.first
             case .growth: return try GrowthScenario.run(seed: seed).violations.first

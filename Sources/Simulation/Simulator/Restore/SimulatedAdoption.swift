@@ -6,8 +6,8 @@ import Payments
 import Primitives
 import Treasury
 
-/// `sunny reconcile --adopt --original-is-off --accept-conflicts` without any journal, which the
-/// operator runs again after each failure.
+/// `sunny reconcile --adopt --original-is-off --accept-conflicts`, which the operator runs again
+/// after each failure.
 struct SimulatedAdoption {
     private struct Refusal: Error {
         let reason: String
@@ -27,6 +27,8 @@ struct SimulatedAdoption {
     let gateway: GatewayWorld
     /// Called before each ask, to break something meanwhile.
     let willSend: (BackupAsk) throws -> Void
+    /// The records of a host's link; nil without a journal.
+    var journal: (link: String, records: [AcquirerRecord])?
     private var world: World { gateway.world }
 
     /// An interrupted copy keeps others from opening for a minute.
@@ -42,9 +44,13 @@ struct SimulatedAdoption {
                 try steps.takeOver(send)
                 let books = try fetchBooks()
                 try steps.adopt(books.records, send)
+                for record in journal?.records ?? [] {
+                    let shard = AcquirerTrace.shard(ofReference: record.reference) ?? 0
+                    try send(.adopt([record], payouts: []), to: Int(shard))
+                }
                 try steps.shutOut(send)
                 isOpening = true
-                try steps.open(covered: books.covered, send)
+                try steps.open(covered: books.covered + (journal.map { [$0.link] } ?? []), send)
                 return true
             } catch let refusal as Refusal {
                 world.note("the adoption is refused: \(refusal.reason)")

@@ -1,0 +1,35 @@
+import ArgumentParser
+import Simulator
+
+struct SimulateBillingCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "billing",
+        abstract: "Simulate a year of subscriptions, under faults and through a restore.",
+        discussion: """
+            EXAMPLE:
+              sunny simulate billing --seeds 1..20
+              sunny simulate billing --seed 42 --trace
+
+            A shop sells, changes and cancels subscriptions, while leaders die, nodes are cut \
+            off, the processor goes dark and the shard splits. Once the cluster is down for three \
+            days, and once a restore loses its last renewals. Each period has to be billed once \
+            and in order, and charged at most once. Invoice numbers may have no gap. Exit code 0 \
+            when every invariant (promise) held, 1 otherwise.
+            """)
+
+    @OptionGroup var player: SeedPlayer
+
+    @Option(help: "The days of a run, from 40 to 3000. The restore and the downtime add some.")
+    var days = 360
+
+    func validate() throws {
+        guard (40...3000).contains(days) else { throw ValidationError("--days is 40 to 3000.") }
+    }
+
+    func run() throws {
+        try player.run(
+            SeededWorld(name: "billing --days \(days)") { [days] in
+                try BillingScenario.run(seed: $0, stepCount: days / 10, onTraceLine: $1)
+            })
+    }
+}

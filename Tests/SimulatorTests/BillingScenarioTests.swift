@@ -1,0 +1,32 @@
+import Simulator
+import Testing
+
+@Suite struct BillingScenarioTests {
+    @Test("forty days are billed once, through faults, a split, downtime and a restore")
+    func days() throws {
+        let verdict = try BillingScenario.run(seed: 2, stepCount: 4)
+        #expect(verdict.violations == [])
+        #expect(verdict.counts["charge_adopted"] != nil)
+    }
+
+    @Test("so is a year at each kind of link", .tags(.long))
+    func years() throws {
+        var seen: Set<String> = []
+        for seed in 1...4 as ClosedRange<UInt64> {
+            let verdict = try BillingScenario.run(seed: seed)
+            #expect(verdict.violations == [], "seed \(seed)")
+            #expect(verdict.counts["period"] ?? 0 > 400, "seed \(seed)")
+            seen.formUnion(verdict.counts.keys)
+        }
+        let cases: Set = [
+            "attempt_repeated", "canceled", "canceled_for_debt", "canceled_later", "changed",
+            "charge_adopted", "debt_paid_in_lost_time", "held_and_charged",
+        ]
+        #expect(cases.subtracting(seen) == [])
+    }
+
+    @Test("a restore that loses a change of an amount", .tags(.long), arguments: [5, 6, 7])
+    func lostChange(seed: UInt64) throws {
+        #expect(try BillingScenario.run(seed: seed, stepCount: 4).violations == [])
+    }
+}
