@@ -34,6 +34,8 @@ const PAGES_BY_PREFIX = new Map([
   ["txn", "payments/of"],
   ["dp", "disputes"],
   ["cus", "customers"],
+  ["sub", "subscriptions"],
+  ["in", "invoices"],
   ["prod", "products"],
   ["price", "prices"],
   ["po", "payouts"],

@@ -7,6 +7,11 @@ import { Methods } from "./account/Methods";
 import { Security } from "./account/Security";
 import { Team } from "./account/Team";
 import { Apps } from "./apps/Apps";
+import { InvoicePage } from "./billing/InvoicePage";
+import { Invoices } from "./billing/Invoices";
+import { BillingSettings } from "./billing/Settings";
+import { SubscriptionPage } from "./billing/SubscriptionPage";
+import { Subscriptions } from "./billing/Subscriptions";
 import { PaymentLinks } from "./catalog/PaymentLinks";
 import { ProductOfPrice, ProductPage } from "./catalog/ProductPage";
 import { Products } from "./catalog/Products";
@@ -42,7 +47,7 @@ export interface Route {
   view: ComponentType<{ id: string }>;
   needs?: Permission;
   /** Its place in the navigation, and the letter that jumps there after `g`. */
-  listed?: [group: typeof GROUPS[number], label: string, key: string];
+  listed?: [group: typeof GROUPS[number], label: string, key?: string];
 }
 
 export const ROUTES: Route[] = [
@@ -60,6 +65,11 @@ export const ROUTES: Route[] = [
   { path: "rules", view: RulesPage, listed: ["", "Rules", "u"] },
   { path: "customers", view: Customers, listed: ["", "Customers", "c"] },
   { path: "customers/:id", view: CustomerPage },
+  { path: "subscriptions", view: Subscriptions, listed: ["", "Subscriptions"] },
+  { path: "subscriptions/:id", view: SubscriptionPage },
+  { path: "invoices", view: Invoices, listed: ["", "Invoices"] },
+  { path: "invoices/:id", view: InvoicePage },
+  { path: "billing-settings", view: BillingSettings },
   { path: "products", view: Products, listed: ["", "Products", "i"] },
   { path: "products/:id", view: ProductPage },
   { path: "prices/:id", view: ProductOfPrice },

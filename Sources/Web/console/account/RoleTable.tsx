@@ -8,9 +8,9 @@ export interface Role {
 
 const MEANINGS: Record<Permission, string> = {
   read: "See payments, customers and money",
-  refund: "Refund, capture and cancel",
+  refund: "Refund, capture and cancel; charge and void invoices",
   disputes: "Answer disputes, approve reviews",
-  customers: "Change customers",
+  customers: "Change customers and their subscriptions",
   payouts: "Pay out",
   export: "Export",
   develop: "Keys, apps, webhooks, rules, payment methods and test payments",

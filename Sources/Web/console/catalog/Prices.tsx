@@ -9,6 +9,7 @@ import { Entries } from "../parts/forms";
 import { Paged, usePaged } from "../parts/Paged";
 import { quoted } from "../payments/readings";
 import { AmountFields, LabelFields, amountValues, labelValues, priceText } from "./forms";
+import { PeriodField, periodValues } from "./forms";
 
 async function makeLink(price: Price, entries: Entries, key: string): Promise<JSX.Element> {
   const values = {
@@ -102,12 +103,13 @@ export function Prices({ of, onChange }: { of: Product; onChange: () => void }):
   }
   const create = async (entries: Entries, key: string): Promise<string> => {
     const values = { product: of.id, ...amountValues(entries), ...labelValues(entries) };
-    await post("/v1/prices", values, { key });
+    await post("/v1/prices", { ...values, ...periodValues(entries, "recurring") }, { key });
     return "The price is added.";
   };
   const add = canChange && (
     <Action label="Add price" run={create} onDone={onDone}>
       <AmountFields currency={list.data?.data[0]?.currency} />
+      <PeriodField />
       <LabelFields />
     </Action>
   );

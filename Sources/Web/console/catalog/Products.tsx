@@ -10,6 +10,7 @@ import { Entries } from "../parts/forms";
 import { Paged, useFilter, usePaged } from "../parts/Paged";
 import { isQuery, metadataCondition, quoted } from "../payments/readings";
 import { AmountFields, ProductFields, amountValues, priceText, productValues } from "./forms";
+import { PeriodField, periodValues } from "./forms";
 
 type Row = Omit<Product, "default_price"> & { default_price: Price | null };
 
@@ -33,6 +34,7 @@ async function create(entries: Entries, key: string): Promise<string> {
     ...productValues(entries),
     "default_price_data[currency]": currency,
     "default_price_data[unit_amount]": unit_amount,
+    ...periodValues(entries, "default_price_data[recurring]"),
   };
   const { id } = await post<Product>("/v1/products", values, { key });
   navigate(at(`products/${id}`));
@@ -55,6 +57,7 @@ export function Products(): JSX.Element {
         <Action label="Add product" kind="primary" run={create}>
           <ProductFields />
           <AmountFields />
+          <PeriodField />
         </Action>
       )}
     </>

@@ -1,11 +1,20 @@
 // The fields of products and prices, and the parameters that they make.
-import { Field, TextArea, decimalsOf, formatAmount } from "../../design";
+import { Field, Select, TextArea, decimalsOf, formatAmount } from "../../design";
 import { Values } from "../api/client";
 import type { Price, Product } from "../api/openapi";
 import { Entries } from "../parts/forms";
 
+/** " / month" or " / 3 months"; empty for a single purchase. */
+export function periodText({ recurring }: Price): string {
+  if (!recurring) return "";
+  const { interval, interval_count: count } = recurring;
+  return count === 1 ? ` / ${interval}` : ` / ${count} ${interval}s`;
+}
+
+export const priceText = (price: Price): string => unitText(price) + periodText(price);
+
 /** With all its decimal places, where a price has a fraction of a cent. */
-export function priceText({ unit_amount, unit_amount_decimal, currency }: Price): string {
+function unitText({ unit_amount, unit_amount_decimal, currency }: Price): string {
   if (unit_amount !== null) return formatAmount(unit_amount, currency);
   const format = { style: "currency", currency, maximumFractionDigits: 15 } as const;
   const amount = Number(unit_amount_decimal) / 10 ** decimalsOf(currency);
@@ -59,6 +68,21 @@ export function amountValues(entries: Entries): { currency: string; unit_amount:
   const currency = entries.text("currency").toLowerCase();
   const isFree = /^0+([.,]0+)?$/.test(entries.text("amount"));
   return { currency, unit_amount: isFree ? 0 : entries.amount(currency) };
+}
+
+const PERIODS = [
+  ["", "Once"], ["day 1", "Daily"], ["week 1", "Weekly"], ["month 1", "Monthly"],
+  ["month 3", "Every 3 months"], ["month 6", "Every 6 months"], ["year 1", "Yearly"],
+] as const;
+
+export function PeriodField(): JSX.Element {
+  return <Select label="Billed" name="period" options={PERIODS} />;
+}
+
+/** `name` is that of the price's group `recurring`. */
+export function periodValues(entries: Entries, name: string): Values {
+  const [interval, count] = entries.text("period").split(" ");
+  return interval ? { [`${name}[interval]`]: interval, [`${name}[interval_count]`]: count } : {};
 }
 
 export function LabelFields({ of }: { of?: Price }): JSX.Element {

@@ -3,12 +3,13 @@ import { useCan } from "../access/session";
 import { post, remove } from "../api/client";
 import { Customer, List, PaymentMethod, byId } from "../api/objects";
 import { useGet } from "../api/useGet";
+import { CustomerBilling } from "../billing/CustomerBilling";
 import { Action } from "../parts/Action";
 import { CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
 import { MethodLabel, methodName, walletName } from "../parts/methods";
 import { Paged, usePaged } from "../parts/Paged";
-import { MetadataCard, addressText, cardExpiry, recipientText } from "../parts/values";
+import { MetadataCard, addressText, cardExpiry, money, recipientText } from "../parts/values";
 import { PaymentRow, PaymentTable, WITH_CHARGES } from "../payments/PaymentTable";
 import { CustomerForm, changesOf } from "./CustomerForm";
 import { nameOf } from "./Customers";
@@ -113,6 +114,11 @@ function PaymentsOf({ id }: { id: string }): JSX.Element {
   );
 }
 
+function balanceText({ balance, currency }: Customer): string {
+  if (!balance || !currency) return "";
+  return `${money({ amount: Math.abs(balance), currency })} ${balance < 0 ? "credit" : "owed"}`;
+}
+
 function About({ customer }: { customer: Customer }): JSX.Element {
   return (
     <div className="columns">
@@ -126,6 +132,7 @@ function About({ customer }: { customer: Customer }): JSX.Element {
             ["Languages", customer.preferred_locales.join(", ") || null],
             ["Address", addressText(customer.address)],
             ["Shipping", recipientText(customer.shipping)],
+            ["Balance", balanceText(customer)],
             ["Created", <Time at={customer.created} />],
           ]}
         />
@@ -154,6 +161,8 @@ export function CustomerPage({ id }: { id: string }): JSX.Element {
           {customer.deleted
             ? <Notice tone="neutral">This customer was deleted.</Notice>
             : <About customer={customer} />}
+          {/* A customer gets its currency with its first subscription or invoice. */}
+          {customer.currency && <CustomerBilling id={id} />}
           <PaymentsOf id={id} />
           {canErase && (
             <Card title="Personal data"><div className="row"><PersonActions id={id} /></div></Card>

@@ -11,12 +11,12 @@ const TONES: Record<Exclude<Tone, "neutral">, string[]> = {
   good: ["succeeded", "paid", "won", "settled", "paid_out", "enabled", "active", "done"],
   warn: [
     "needs_response", "warning_needs_response", "disputed", "requires_action", "unknown",
-    "needs_attention",
+    "needs_attention", "past_due", "retrying",
   ],
-  bad: ["failed", "lost", "payout_failed"],
+  bad: ["failed", "lost", "payout_failed", "unpaid", "held"],
   info: [
     "uncaptured", "processing", "pending", "in_transit", "under_review", "warning_under_review",
-    "invited", "payout_pending", "payout_in_transit",
+    "invited", "payout_pending", "payout_in_transit", "trialing", "open",
   ],
 };
 

@@ -13,7 +13,7 @@ interface Props {
   onDone: () => void;
 }
 
-function RefundAction({ payment, left, onDone }: Props & { left: number }): JSX.Element {
+export function RefundAction({ payment, left, onDone }: Props & { left: number }): JSX.Element {
   const { id, currency } = payment;
   return (
     <Action

@@ -1,0 +1,202 @@
+import { Card, Check, Column, CopyButton, Facts, Notice, Page, Table, Time } from "../../design";
+import { formatAmount, formatCount, formatDate, formatName, usePolling } from "../../design";
+import { useCan } from "../access/session";
+import { get, post } from "../api/client";
+import { List, byId } from "../api/objects";
+import type { Invoice, InvoiceLine } from "../api/openapi";
+import { LIVE_MS } from "../api/useGet";
+import { Action } from "../parts/Action";
+import { CopyableId } from "../parts/Copy";
+import { Detail } from "../parts/Detail";
+import { MetadataCard, Reference, Status, money } from "../parts/values";
+import { Life, amountRefundable, amountRefunded, readLife } from "../payments/life";
+import { RefundAction } from "../payments/PaymentActions";
+import { statusOfPayment } from "../payments/status";
+import { statusOf, totalOf } from "./Invoices";
+
+interface Whole {
+  id: string;
+  invoice: Invoice;
+  lines: InvoiceLine[];
+  /** Of its payment. */
+  life?: Life;
+}
+
+async function load(id: string, signal: AbortSignal): Promise<Whole> {
+  const invoice = await get<Invoice>(`/v1/invoices/${id}`, { expand: ["payments"] }, signal);
+  const lines = [...invoice.lines.data];
+  for (let hasMore = invoice.lines.has_more; hasMore;) {
+    const values = { limit: 100, starting_after: lines[lines.length - 1]?.id };
+    const page = await get<List<InvoiceLine>>(`/v1/invoices/${id}/lines`, values, signal);
+    lines.push(...page.data);
+    hasMore = Boolean(page.has_more);
+  }
+  const payment = invoice.payments?.data[0]?.payment.payment_intent;
+  return { id, invoice, lines, life: payment ? await readLife(payment, signal) : undefined };
+}
+
+type Props = Whole & { onDone: () => void };
+
+function Pay({ id, invoice, onDone }: Props): JSX.Element {
+  const due = formatAmount(invoice.amount_due, invoice.currency);
+  const run = async (_: unknown, key: string): Promise<string> => {
+    const { status } = await post<Invoice>(`/v1/invoices/${id}/pay`, {}, { key });
+    return status === "paid" ? "The invoice is paid." : "The payment is under way.";
+  };
+  const label = invoice.attempt_count > 0 ? "Retry payment" : "Charge now";
+  return (
+    <Action kind="primary" submit={`Charge ${due}`} {...{ label, run, onDone }}>
+      <p>Charges {due} to the default payment method of the subscription or the customer.</p>
+      {invoice.collection_hold && (
+        <Check name="checked" label="I have checked that the customer has not paid it" required />
+      )}
+    </Action>
+  );
+}
+
+function Void({ id, onDone }: Props): JSX.Element {
+  return (
+    <Action
+      label="Void"
+      title="Void this invoice"
+      kind="danger"
+      onDone={onDone}
+      run={(_, key) =>
+        post(`/v1/invoices/${id}/void`, {}, { key }).then(() => "The invoice is void.")}
+    >
+      <p>The customer no longer owes it, and cannot pay it. You cannot undo this.</p>
+    </Action>
+  );
+}
+
+function MarkPaid({ id, onDone }: Props): JSX.Element {
+  const run = async (_: unknown, key: string): Promise<string> => {
+    await post(`/v1/invoices/${id}/pay`, { paid_out_of_band: true }, { key });
+    return "The invoice is marked as paid.";
+  };
+  return (
+    <Action label="Mark as paid" {...{ run, onDone }}>
+      <p>For money that you have received in another way. Nothing is charged.</p>
+    </Action>
+  );
+}
+
+function Actions(props: Props): JSX.Element | null {
+  const { invoice: { status }, life, onDone } = props;
+  const left = life ? amountRefundable(life) : 0;
+  const isOwed = (status === "open" || status === "uncollectible")
+    && life?.payment.status !== "processing";
+  if (!useCan("refund")) return null;
+  return (
+    <>
+      {isOwed && <><Void {...props} /><MarkPaid {...props} /><Pay {...props} /></>}
+      {life && left > 0 && <RefundAction payment={life.payment} {...{ left, onDone }} />}
+    </>
+  );
+}
+
+function Details({ id, invoice, life }: Whole): JSX.Element {
+  const { hosted_invoice_url: url, next_payment_attempt: next, status_transitions } = invoice;
+  const subscription = invoice.parent?.subscription_details?.subscription;
+  const { paid_at: paid, voided_at: voided } = status_transitions;
+  const payment = life && (
+    <><Reference id={life.payment.id} /> <Status of={statusOfPayment(life.payment)} /></>
+  );
+  const page = url && (
+    <span className="copyable">
+      <a href={url} target="_blank" rel="noreferrer">Open</a>
+      <CopyButton text={url} what="link" />
+    </span>
+  );
+  return (
+    <Card title="Details">
+      <Facts
+        facts={[
+          ["ID", <CopyableId id={id} />],
+          ["Number", invoice.number],
+          ["Customer", <Reference id={invoice.customer} />],
+          ["Subscription", subscription && <Reference id={subscription} />],
+          ["Reason", formatName(invoice.billing_reason)],
+          ["Created", <Time at={invoice.created} />],
+          ["Payment", payment],
+          ["Last error", life?.payment.last_payment_error?.message],
+          ["Attempts", invoice.attempt_count > 0 && formatCount(invoice.attempt_count)],
+          ["Next attempt", next && <Time at={next} />],
+          ["Paid", paid && <Time at={paid} />],
+          ["Voided", voided && <Time at={voided} />],
+          ["Customer's page", page],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Amounts({ invoice, life }: Whole): JSX.Element {
+  const sum = (parts?: { amount: number }[] | null): number =>
+    (parts ?? []).reduce((all, { amount }) => all + amount, 0);
+  const always = (amount: number): string => formatAmount(amount, invoice.currency);
+  const unlessZero = (amount = 0): string => amount ? always(amount) : "";
+  return (
+    <Card title="Amounts">
+      <Facts
+        facts={[
+          ["Subtotal", always(invoice.subtotal)],
+          ["Discounts", unlessZero(-sum(invoice.total_discount_amounts))],
+          ["Tax", unlessZero(sum(invoice.total_taxes))],
+          ["Total", always(invoice.total)],
+          ["Customer's balance", unlessZero(invoice.amount_due - invoice.total)],
+          ["Amount due", always(invoice.amount_due)],
+          ["Amount paid", always(invoice.amount_paid)],
+          ["Refunded", unlessZero(life && amountRefunded(life))],
+        ]}
+      />
+    </Card>
+  );
+}
+
+const LINE_COLUMNS: Column<InvoiceLine>[] = [
+  {
+    title: "Description",
+    fill: true,
+    cell: ({ description }) => <span className="wrapped">{description}</span>,
+  },
+  {
+    title: "Period",
+    from: "tablet",
+    cell: ({ period }) => [...new Set([period.start, period.end].map(formatDate))].join(" – "),
+  },
+  { title: "Amount", end: true, cell: money },
+];
+
+export function InvoicePage({ id }: { id: string }): JSX.Element {
+  const found = usePolling(id, (signal) => load(id, signal), LIVE_MS);
+  return (
+    <Detail noun="Invoice" from={found}>
+      {(whole, back) => (
+        <Page
+          title={totalOf(whole.invoice)}
+          badge={<Status of={statusOf(whole.invoice)} />}
+          lead={whole.invoice.description}
+          back={back}
+          actions={<Actions {...whole} onDone={found.reload} />}
+        >
+          {whole.invoice.collection_hold && (
+            <Notice tone="warn">
+              The gateway was restored from a backup, and this invoice may have been paid in the
+              time that was lost. Look for the payment at your processor or bank. If it is
+              there, mark the invoice as paid. Otherwise charge it.
+            </Notice>
+          )}
+          <div className="columns">
+            <Details {...whole} />
+            <Amounts {...whole} />
+            <MetadataCard of={whole.invoice.metadata} />
+          </div>
+          <Card title="Lines">
+            <Table label="Lines" columns={LINE_COLUMNS} rows={whole.lines} rowKey={byId} />
+          </Card>
+        </Page>
+      )}
+    </Detail>
+  );
+}
