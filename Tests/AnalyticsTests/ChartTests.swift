@@ -25,7 +25,8 @@ import WebWire
 
     @Test("every table of a query is read for one account", arguments: ChartMeasure.allCases)
     func scope(measure: ChartMeasure) throws {
-        let filter = measure == .disputeLimits ? [:] : ["link": "typed"]
+        let isBilled = [.recurringRevenue, .churn, .failedRenewals].contains(measure)
+        let filter = measure == .disputeLimits ? [:] : [isBilled ? "currency" : "link": "typed"]
         let chart = try chart(filter.merging(["measure": measure.rawValue]) { $1 })
         for query in [try chart.survey(), try chart.plan(after: answer()).query] {
             let reads = query.sql.split(separator: "raw.").dropFirst()
@@ -48,6 +49,17 @@ import WebWire
         ])
     func refusal(name: String, given: [String: String]) {
         #expect(#expect(throws: ChartMistake.self) { try chart(given).survey() }?.parameter == name)
+    }
+
+    @Test("revenue and churn go on from the time before")
+    func subscriptions() throws {
+        let rows: [[JSONValue]] = [[-1, 10, 2], [0, 2, 0], [2, 0, 5], [.null, 7, 0]]
+        let revenue = try drawn(
+            chart(["measure": "recurring_revenue", "days": "3", "step": "day"]), rows)
+        #expect(revenue.map { $0["value"] } == [10, 10, 5])
+        let churn = try drawn(chart(["measure": "churn", "days": "3", "step": "day"]), rows)
+        #expect(churn.map { $0["at_start"] } == [8, 10, 10])
+        #expect(churn.map { $0["rate"] } == ["0.0", "0.0", "0.5"].map(JSONValue.number))
     }
 
     @Test("a day has 23 or 25 hours when the clocks change")

@@ -228,12 +228,16 @@ BAD_PRODUCTS = [
     ({"marketing_features": [{"name": "a"}] * 16}, "marketing_features"),
     ({"default_price_data": {"currency": "usd"}}, "default_price_data[unit_amount]"),
     (
-        {"default_price_data": {**TWELVE, "recurring": {"interval": "day"}}},
-        "default_price_data[recurring]",
+        {"default_price_data": {**TWELVE, "recurring": {"interval": "hour"}}},
+        "default_price_data[recurring][interval]",
     ),
 ]
 BAD_PRICES = [
-    ({"recurring": {"interval": "month"}}, "recurring"),
+    ({"recurring": {"interval_count": 2}}, "recurring[interval]"),
+    ({"recurring": {"interval": "month", "interval_count": 37}}, "recurring[interval_count]"),
+    ({"recurring": {"interval": "day", "interval_count": 0}}, "recurring[interval_count]"),
+    ({"recurring": {"interval": "day", "trial_period_days": 731}}, "recurring[trial_period_days]"),
+    ({"recurring": {"interval": "day", "usage_type": "metered"}}, "recurring[usage_type]"),
     ({"billing_scheme": "tiered"}, "billing_scheme"),
     ({"tiers": [{"up_to": "inf", "unit_amount": 1}]}, "tiers"),
     ({"custom_unit_amount": {"enabled": True}}, "custom_unit_amount"),

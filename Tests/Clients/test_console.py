@@ -244,7 +244,8 @@ def needed(route: str) -> set[str]:
         return builders | {"viewer"}
     if method == "GET" or first in ("me", "sign_out"):
         return set(ROLES)
-    is_support = first in ("refunds", "disputes", "files", "customers", "reviews") or path in (
+    served = "refunds disputes files customers reviews subscriptions subscription_items"
+    is_support = first in served.split() or path in (
         "/v1/payment_intents/:id/capture",
         "/v1/payment_intents/:id/cancel",
         "/v1/charges/:id/capture",
@@ -253,6 +254,10 @@ def needed(route: str) -> set[str]:
         "/v1/charges/:id/refund",
         "/v1/charges/:id/refunds",
         "/v1/charges/:id/refunds/:part",
+        "/v1/invoices/:id/finalize",
+        "/v1/invoices/:id/mark_uncollectible",
+        "/v1/invoices/:id/pay",
+        "/v1/invoices/:id/void",
         "/v1/payment_methods/:id/detach",
     )
     return builders | {"support"} if is_support else builders

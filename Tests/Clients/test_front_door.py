@@ -42,6 +42,7 @@ PARAMETERS = {
     "POST /v1/payment_methods/:id/attach": "customer={own_customer}",
     "POST /v1/events/:id/retry": "webhook_endpoint={webhook_endpoints}",
     "POST /v1/customers/:id/subscriptions": "plan={prices}",
+    "POST /v1/test_helpers/test_clocks/:id/advance": "frozen_time=1800000001",
     "POST /firewall/rules/:id": "enforced=true",
     "POST /members/:id": "role=viewer",
 }
@@ -58,6 +59,9 @@ IDS_IN_FORMS = [
     "POST /v1/subscriptions?customer={own_customer}&plan={prices}",
     "POST /v1/subscription_items?subscription={subscriptions}&price={prices}",
     "POST /v1/prices?currency=usd&unit_amount=900&product={products}",
+    "POST /v1/plans?currency=usd&amount=900&interval=month&product={products}",
+    "POST /v1/coupons?percent_off=5&applies_to[products][0]={products}",
+    "POST /v1/promotion_codes?promotion[type]=coupon&promotion[coupon]={coupons}",
     "POST /v1/payment_links?line_items[0][quantity]=1&line_items[0][price]={prices}",
 ]
 # Errors that have objects, and lists that need a filter.
@@ -76,11 +80,13 @@ MORE_ANSWERS = [
 ]
 # The kinds of objects that each permission reads.
 KINDS = {
-    "account": "account bank_account offline_settings payment_method_configuration publishable_key",
+    "account": "account bank_account offline_settings payment_method_configuration publishable_key"
+    + " billing_settings",
     "balance": "balance",
     "balance_transactions": "balance_transaction",
     "charges": "charge",
     "checkout_sessions": "checkout.session item",
+    "coupons": "coupon",
     "customers": "customer",
     "devices": "device device_sale",
     "disputes": "dispute",
@@ -90,15 +96,18 @@ KINDS = {
     "payment_links": "payment_link item",
     "payment_methods": "payment_method mandate",
     "payouts": "payout",
-    "prices": "price",
+    "prices": "price plan",
     "privacy": "privacy.export privacy.export_item privacy.payer privacy.redaction_job"
     + " privacy.redaction_job_validation_error",
     "products": "product",
+    "promotion_codes": "promotion_code",
     "radar": "radar.early_fraud_warning radar.rule radar.value_list radar.value_list_item review",
     "refunds": "refund",
     "report_runs": "reporting.report_run reporting.report_type",
     "setup_intents": "setup_intent",
     "subscriptions": "subscription subscription_item",
+    "tax_rates": "tax_rate",
+    "test_clocks": "test_helpers.test_clock",
     "tokens": "token card",
     "webhook_endpoints": "webhook_endpoint",
 }
@@ -179,6 +188,10 @@ class Shop(Merchant):
         member = v1.customers.create({"source": "tok_visa"}).id
         club = {"price": v1.prices.create({**monthly, "product": objects.product}).id}
         subscription = v1.subscriptions.create({"customer": member, "items": [club]})
+        coupon = v1.coupons.create({"percent_off": 10}).id
+        code = v1.promotion_codes.create({"promotion": {"type": "coupon", "coupon": coupon}})
+        tax = v1.tax_rates.create({"display_name": "VAT", "percentage": 19, "inclusive": False})
+        clock = v1.test_helpers.test_clocks.create({"frozen_time": 1_800_000_000})
         device = Device(self.demo.base, self.key)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
@@ -202,6 +215,11 @@ class Shop(Merchant):
             "mandates": debit.mandate,
             "subscriptions": subscription.id,
             "subscription_items": subscription["items"].data[0].id,
+            "plans": club["price"],
+            "coupons": coupon,
+            "promotion_codes": code.id,
+            "tax_rates": tax.id,
+            "test_helpers/test_clocks": clock.id,
             "checkout/sessions": session,
             "payment_pages": session,
             "products": objects.product,

@@ -331,6 +331,7 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     use_setups(call)
     use_money(call)
     use_catalog(call)
+    use_billing_terms(call)
     use_subscriptions(call)
     use_checkout(call)
     use_radar(call)
@@ -367,6 +368,29 @@ def use_older_addresses(call: Caller) -> None:
     shown = call(f"GET {of_charge}/dispute", disputed)
     assert (shown["id"], shown["metadata"]) == (dispute["id"], {"case": "14"})
     assert call(f"POST {of_charge}/dispute/close", disputed)["status"] == "lost"
+
+
+def use_billing_terms(call: Caller) -> None:
+    coupon = call("POST /v1/coupons", amount_off=500, currency="usd")["id"]
+    for kind, terms in {
+        "plans": {"currency": "usd", "amount": 9, "interval": "year", "product": {"name": "Club"}},
+        "coupons": {"percent_off": 12.5, "duration": "repeating", "duration_in_months": 3},
+        "promotion_codes": {"promotion": {"type": "coupon", "coupon": coupon}},
+        "tax_rates": {"display_name": "VAT", "percentage": 19, "inclusive": True},
+    }.items():
+        made = call(f"POST /v1/{kind}", **terms)["id"]
+        call(f"POST /v1/{kind}/{{id}}", made, metadata={"order": "7"})
+        call(f"GET /v1/{kind}/{{id}}", made)
+        call(f"GET /v1/{kind}")
+    call("DELETE /v1/coupons/{id}", coupon)
+    clocks = "/v1/test_helpers/test_clocks"
+    clock = call(f"POST {clocks}", frozen_time=1_800_000_000)["id"]
+    call(f"POST {clocks}/{{id}}/advance", clock, frozen_time=1_800_000_001)
+    call(f"GET {clocks}/{{id}}", clock)
+    call(f"GET {clocks}")
+    call(f"DELETE {clocks}/{{id}}", clock)
+    call("POST /v1/billing_settings", retry_days=[1, 2], footer="Thank you")
+    call("GET /v1/billing_settings")
 
 
 def use_subscriptions(call: Caller) -> None:

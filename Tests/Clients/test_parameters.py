@@ -20,7 +20,7 @@ Form = dict[str, str]
 # Routes that the SDK does not have.
 OWN = re.compile(
     r"/v1/(device|elements/|offline_settings|payment_pages/|privacy/|publishable_keys|radar/rules)"
-    r"|/add_number$"
+    r"|/(add_number|billing_settings)$"
     r"|/(contents|retry|roll_secret|source_cancel)$"
 )
 # Declared for programs with older SDKs, or with none.
@@ -159,6 +159,7 @@ class Shop:
                 LINE | within("payment_intent_data", SHIPPING) | {"mode": "payment"}
             ),
             "checkout/sessions/:id": lambda: LINE,
+            "coupons": lambda: {"percent_off": "10", "id": f"coupon_{next(self.numbers):017}"},
             "customer_sessions": lambda: {
                 "customer": self.any("GET /v1/customers/:id"),
                 "components[payment_element][enabled]": "true",
@@ -171,9 +172,14 @@ class Shop:
             "payment_methods": lambda: CARD | {"type": "card"},
             "payment_methods/:id/attach": lambda: {"customer": self.any("GET /v1/customers/:id")},
             "payouts": lambda: SALE,
+            "plans": lambda: form("currency=usd amount=900 interval=month product[name]=Club"),
             "prices": lambda: PRICE | {"product_data[name]": "Tea"},
             "products": lambda: FEATURE | within("default_price_data", PRICE) | {"name": "Tea"},
             "products/:id": lambda: FEATURE,
+            "promotion_codes": lambda: (
+                within("promotion", {"type": "coupon", "coupon": self.any("GET /v1/coupons/:id")})
+                | {"code": f"code_{next(self.numbers):017}"}
+            ),
             "radar/value_list_items": lambda: {"value_list": self.any(LIST), "value": "a"},
             "radar/value_lists": lambda: {"alias": f"list{next(self.numbers)}", "name": "List"},
             "refunds": lambda: {"amount": "1", "charge": self.made("charges")["id"]},
@@ -192,6 +198,9 @@ class Shop:
                 | {"customer": self.made("customers", {"source": "tok_visa"})["id"]}
             ),
             "subscriptions/:id": lambda: self.monthly("items[0][price_data]"),
+            "tax_rates": lambda: form("display_name=VAT percentage=19 inclusive=false"),
+            "test_helpers/test_clocks": lambda: {"frozen_time": str(now)},
+            "test_helpers/test_clocks/:id/advance": lambda: {"frozen_time": str(now + 86_400)},
             "tokens": lambda: CARD,
             "webhook_endpoints": lambda: form(
                 "url=http://127.0.0.1:9/ enabled_events[0]=payout.paid"
@@ -232,6 +241,8 @@ def company(route: str, sent: str) -> Form:
         found |= within(ACCEPTANCE, form("type=online online[ip_address]=192.0.2.1"))
     if sent.startswith(PROOF):
         found |= SECURE
+    if route in ("POST /v1/prices", "POST /v1/products") and "recurring" in sent:
+        found |= {sent.rpartition("[")[0] + "[interval]": "month"}
     if sent.startswith("after_completion["):
         kind = "redirect" if "[redirect]" in sent else "hosted_confirmation"
         found |= {"after_completion[type]": kind}

@@ -97,6 +97,30 @@ struct RouteTests {
         GET /v1/subscription_items/:id                        subscriptions        read      23
         POST /v1/subscription_items/:id                       subscriptions        customers 23
         DELETE /v1/subscription_items/:id                     subscriptions        customers 23
+        POST /v1/plans                                        prices               develop   23
+        GET /v1/plans                                         prices               read      23
+        GET /v1/plans/:id                                     prices               read      23
+        POST /v1/plans/:id                                    prices               develop   23
+        POST /v1/coupons                                      coupons              develop   23
+        GET /v1/coupons                                       coupons              read      23
+        GET /v1/coupons/:id                                   coupons              read      23
+        POST /v1/coupons/:id                                  coupons              develop   23
+        DELETE /v1/coupons/:id                                coupons              develop   23
+        POST /v1/promotion_codes                              promotion_codes      develop   23
+        GET /v1/promotion_codes                               promotion_codes      read      23
+        GET /v1/promotion_codes/:id                           promotion_codes      read      23
+        POST /v1/promotion_codes/:id                          promotion_codes      develop   23
+        POST /v1/tax_rates                                    tax_rates            develop   23
+        GET /v1/tax_rates                                     tax_rates            read      23
+        GET /v1/tax_rates/:id                                 tax_rates            read      23
+        POST /v1/tax_rates/:id                                tax_rates            develop   23
+        POST /v1/test_helpers/test_clocks                     test_clocks          develop   23
+        GET /v1/test_helpers/test_clocks                      test_clocks          read      23
+        GET /v1/test_helpers/test_clocks/:id                  test_clocks          read      23
+        POST /v1/test_helpers/test_clocks/:id/advance         test_clocks          develop   23
+        DELETE /v1/test_helpers/test_clocks/:id               test_clocks          develop   23
+        GET /v1/billing_settings                              account              read      23
+        POST /v1/billing_settings                             account              develop   23
         GET /v1/events                                        events               read      1
         GET /v1/events/:id                                    events               read      1
         POST /v1/events/:id/retry                             events               develop   1

@@ -20,7 +20,13 @@ from stripe._stripe_object import UntypedStripeObject
 LISTS = (stripe.ListObject, stripe.SearchResultObject)
 
 # Stripe has no such objects and events.
-OWN_OBJECTS = {"offline_settings", "publishable_key", "radar.rule", "radar.rule_test"}
+OWN_OBJECTS = {
+    "billing_settings",
+    "offline_settings",
+    "publishable_key",
+    "radar.rule",
+    "radar.rule_test",
+}
 OWN_EVENTS = {"webhook_endpoint.disabled"}
 # The stable SDK lacks the preview of redaction jobs, and exports and devices are Sunny's own.
 PREVIEW = ("privacy.", "device")

@@ -10,6 +10,7 @@ COLLECTIONS = {
     "ba": "accounts/{account}/external_accounts",
     "card": "payment_methods",
     "ch": "charges",
+    "clock": "test_helpers/test_clocks",
     "cs": "checkout/sessions",
     "cus": "customers",
     "dev": "devices",
@@ -32,6 +33,7 @@ COLLECTIONS = {
     "price": "prices",
     "prj": "privacy/redaction_jobs",
     "prod": "products",
+    "promo": "promotion_codes",
     "prv": "reviews",
     "re": "refunds",
     "rsl": "radar/value_lists",
@@ -42,6 +44,7 @@ COLLECTIONS = {
     "sub": "subscriptions",
     "tok": "tokens",
     "txn": "balance_transactions",
+    "txr": "tax_rates",
     "we": "webhook_endpoints",
 }
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.

@@ -19,30 +19,35 @@ enum TermsRoutes {
 
     static let all: [APIRoute] = [
         command("POST", "/v1/coupons", .coupon, CouponParameters.create, .coupons),
-        query("/v1/coupons", .list(.coupon), listCoupons, .coupons),
-        query("/v1/coupons/:id", .coupon, retrieveCoupon, .coupons),
+        query("GET", "/v1/coupons", .list(.coupon), listCoupons, .coupons),
+        query("GET", "/v1/coupons/:id", .coupon, retrieveCoupon, .coupons),
         command("POST", "/v1/coupons/:id", .coupon, CouponParameters.update, .coupons),
         command("DELETE", "/v1/coupons/:id", .plain, CouponParameters.delete, .coupons),
         command(
             "POST", "/v1/promotion_codes", .promotionCode, CouponParameters.createCode,
             .promotionCodes),
-        query("/v1/promotion_codes", .list(.promotionCode), listCodes, .promotionCodes),
-        query("/v1/promotion_codes/:id", .promotionCode, codes.retrieve, .promotionCodes),
+        query("GET", "/v1/promotion_codes", .list(.promotionCode), listCodes, .promotionCodes),
+        query("GET", "/v1/promotion_codes/:id", .promotionCode, codes.retrieve, .promotionCodes),
         command(
             "POST", "/v1/promotion_codes/:id", .promotionCode, CouponParameters.updateCode,
             .promotionCodes),
         command("POST", "/v1/tax_rates", .taxRate, TermsParameters.createTaxRate, .taxRates),
-        query("/v1/tax_rates", .list(.taxRate), listTaxRates, .taxRates),
-        query("/v1/tax_rates/:id", .taxRate, taxRates.retrieve, .taxRates),
+        query("GET", "/v1/tax_rates", .list(.taxRate), listTaxRates, .taxRates),
+        query("GET", "/v1/tax_rates/:id", .taxRate, taxRates.retrieve, .taxRates),
         command("POST", "/v1/tax_rates/:id", .taxRate, TermsParameters.updateTaxRate, .taxRates),
-        command("POST", clocks.url, .testClock, TermsParameters.createClock, .testClocks),
-        query(clocks.url, .list(.testClock), listClocks, .testClocks),
-        query(clocks.url + "/:id", .testClock, clocks.retrieve, .testClocks),
         command(
-            "POST", clocks.url + "/:id/advance", .testClock, TermsParameters.advanceClock,
+            "POST", "/v1/test_helpers/test_clocks", .testClock, TermsParameters.createClock,
             .testClocks),
-        command("DELETE", clocks.url + "/:id", .plain, TermsParameters.deleteClock, .testClocks),
-        query("/v1/billing_settings", .plain, retrieveSettings, .account),
+        query("GET", "/v1/test_helpers/test_clocks", .list(.testClock), listClocks, .testClocks),
+        query("GET", "/v1/test_helpers/test_clocks/:id", .testClock, clocks.retrieve, .testClocks),
+        command(
+            "POST", "/v1/test_helpers/test_clocks/:id/advance", .testClock,
+            TermsParameters.advanceClock,
+            .testClocks),
+        command(
+            "DELETE", "/v1/test_helpers/test_clocks/:id", .plain, TermsParameters.deleteClock,
+            .testClocks),
+        query("GET", "/v1/billing_settings", .plain, retrieveSettings, .account),
         command("POST", "/v1/billing_settings", .plain, TermsParameters.changeSettings, .account),
     ]
 
@@ -54,10 +59,11 @@ enum TermsRoutes {
     }
 
     private static func query(
-        _ address: String, _ answer: ObjectSchema, _ query: @escaping APIRoute.Query,
+        _ method: String, _ address: String, _ answer: ObjectSchema,
+        _ query: @escaping APIRoute.Query,
         _ key: APIResource
     ) -> APIRoute {
-        .query("GET", address, answer, query, key: key, team: .read, feature: .billing)
+        .query(method, address, answer, query, key: key, team: .read, feature: .billing)
     }
 
     private static func retrieveCoupon(_ call: inout APICall) async throws(APIError) -> Answer {
