@@ -92,7 +92,12 @@ def test_a_team_refunds_retries_voids_and_cancels_and_sees_it_in_the_charts(tmp_
         tab.act("Edit", {"Days between attempts": "1, 2", "Prefix of invoice numbers": "tea"})
         expect(tab.main).to_contain_text("TEA")
         logged = [it["action"] for it in owner.must("GET", "/audit?limit=100")["data"]]
-        assert {"invoice.pay", "invoice.void", "subscription.delete"} <= set(logged), logged
+        assert {
+            "invoice.pay",
+            "invoice.void",
+            "subscription.delete",
+            "billing_settings.update",
+        } <= set(logged), logged
 
         operate(demo, "lake", "export", "--once")
         revenue = [it["value"] for it in chart(owner, "recurring_revenue", days=60)["data"]]

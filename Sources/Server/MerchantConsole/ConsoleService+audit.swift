@@ -153,6 +153,7 @@ extension APIRoute {
     var actionName: String {
         let address = currentAddress
         if address.hasSuffix("/refunds") { return "refund.create" }
+        if address == "/v1/billing_settings" { return "billing_settings.update" }
         if let verb = ["replace", "test"].first(where: { address == "/v1/radar/rules/\($0)" }) {
             return "radar.rule.\(verb)"
         }

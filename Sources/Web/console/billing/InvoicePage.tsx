@@ -114,7 +114,7 @@ function Details({ id, invoice, life }: Whole): JSX.Element {
         facts={[
           ["ID", <CopyableId id={id} />],
           ["Number", invoice.number],
-          ["Customer", <Reference id={invoice.customer} />],
+          ["Customer", <Reference id={String(invoice.customer)} />],
           ["Subscription", subscription && <Reference id={subscription} />],
           ["Reason", formatName(invoice.billing_reason)],
           ["Created", <Time at={invoice.created} />],

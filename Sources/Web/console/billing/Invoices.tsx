@@ -24,7 +24,7 @@ const COLUMNS: Column<Invoice>[] = [
   { title: "Total", end: true, cell: totalOf },
   { title: "Status", cell: (invoice) => <Status of={statusOf(invoice)} /> },
   { title: "Number", fill: true, cell: ({ number }) => number },
-  { title: "Customer", from: "tablet", cell: ({ customer }) => <CustomerName id={customer} /> },
+  { title: "Customer", from: "tablet", cell: (it) => <CustomerName id={`${it.customer}`} /> },
   { title: "Created", end: true, from: "tablet", cell: ({ created }) => <Time at={created} /> },
 ];
 

@@ -83,7 +83,7 @@ function Details({ of }: { of: Subscription }): JSX.Element {
       <Facts
         facts={[
           ["ID", <CopyableId id={of.id} />],
-          ["Customer", <Reference id={of.customer} />],
+          ["Customer", <Reference id={String(of.customer)} />],
           ["Started", <Time at={of.start_date} />],
           ["Current period", period],
           ["End of trial", of.trial_end && <Time at={of.trial_end} />],
@@ -93,7 +93,7 @@ function Details({ of }: { of: Subscription }): JSX.Element {
           ["Collection paused", of.pause_collection && formatName(of.pause_collection.behavior)],
           ["Discounts", discounts.join("; ")],
           ["Taxes", taxes.join(", ")],
-          ["Test clock", of.test_clock && <code>{of.test_clock}</code>],
+          ["Test clock", of.test_clock && <code>{String(of.test_clock)}</code>],
         ]}
       />
     </Card>

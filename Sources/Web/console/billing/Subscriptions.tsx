@@ -49,7 +49,7 @@ const COLUMNS: Column<Subscription>[] = [
     from: "tablet",
     cell: ({ plan, items }) => productName(plan?.product) ?? `${items.data.length} products`,
   },
-  { title: "Customer", from: "tablet", cell: (it) => <CustomerName id={it.customer} /> },
+  { title: "Customer", from: "tablet", cell: (it) => <CustomerName id={`${it.customer}`} /> },
   { title: "Started", end: true, from: "desk", cell: (it) => <Time at={it.start_date} /> },
 ];
 
