@@ -18,6 +18,7 @@ import Vault
 /// Runs a caller's command about subscriptions or invoices. The caller holds no lane. Loop only.
 struct BillingRequest {
     private let context: CommandContext
+    private let condition: (any BillingCondition)?
     private var shard: ShardGateway { context.shard }
 
     /// The time reserved for storing and sending the answer.
@@ -25,7 +26,9 @@ struct BillingRequest {
     /// Looking again costs a cached row.
     private static let pauseMax = Duration.milliseconds(25)
 
-    init(_ context: CommandContext) { self.context = context }
+    init(_ context: CommandContext, condition: (any BillingCondition)? = nil) {
+        (self.context, self.condition) = (context, condition)
+    }
 
     func run(_ command: BillingCommand) async -> CommandReply {
         guard let key = context.key, let deadline = context.deadline else {
@@ -34,7 +37,8 @@ struct BillingRequest {
         let derived = Self.derive(from: key)
         var begun = await record(of: derived)
         if begun == nil {
-            let reply = await context.commit(DecideBilling(command: command, derived: derived))
+            let reply = await context.commit(
+                DecideBilling(command: command, derived: derived, condition: condition))
             guard let shown = reply.record else { return reply }
             begun = await record(of: derived)
             if begun == nil { return .showing(await numbered(shown)) }
@@ -135,10 +139,18 @@ struct BillingRequest {
     }
 }
 
+/// A further check of a command, in the lanes of its decision.
+protocol BillingCondition: Sendable {
+    /// The facts that the same entry commits.
+    func facts(beside decision: BillingDecision, in context: CommandContext) async throws(Refusal)
+        -> [ShardEvent]
+}
+
 /// The entry that decides a command.
 private struct DecideBilling: RecordCommand {
     let command: BillingCommand
     let derived: KeyFacts
+    let condition: (any BillingCondition)?
 
     func lanes(in context: CommandContext) async -> [Lane] {
         await BillingDesk(context).lanes(for: .command(command))
@@ -157,7 +169,8 @@ private struct DecideBilling: RecordCommand {
             throw .metadataTooLarge
         }
         guard let shown = decision.shown else { preconditionFailure("a command has no answer") }
-        let facts = await desk.facts(of: decision)
+        let further = try await condition?.facts(beside: decision, in: context) ?? []
+        let facts = await desk.facts(of: decision) + further
         guard let id = decision.awaited.map({ RecordID(.invoice, $0.stem) }) else {
             return .commit(facts, showing: shown)
         }

@@ -55,6 +55,7 @@ package actor InvoicingService: BillingRole {
     package func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply? {
         switch command {
         case .billing(let command): return await BillingRequest(context).run(command)
+        case .portal(let command): return await command.run(in: context)
         case .createCustomer(let update, let source):
             let plain = CreateCustomer(update: update, source: source)
             return await context.commit(

@@ -23,6 +23,7 @@ extension APIRoute {
         PublishableKeyRoutes.all,
         CheckoutRoutes.all,
         CatalogRoutes.all,
+        PortalRoutes.all,
         SubscriptionRoutes.all,
         PlanRoutes.all,
         TermsRoutes.all,
@@ -62,6 +63,8 @@ extension MerchantRecord {
         case .valueList(let list): ShownValueList(list: list)
         case .listItem(let item): item
         case .privacy(let job): job
+        case .portalConfiguration(let configuration): configuration
+        case .portalSession(let session): session
         case .device(let device): device
         case .deviceSale(let sale): sale
         case .money(.sanctions), .money(.adjustment), .offlineSettings, .storedCard, .cardRelease:
@@ -101,6 +104,8 @@ extension RecordKind {
         case .listItem: ValueListRoutes.items
         case .reportRun: ReportRoutes.resource
         case .privacyJob: PrivacyRoutes.redactions
+        case .portalConfiguration: PortalRoutes.configurations
+        case .portalSession: PortalRoutes.sessions
         case .device: DeviceRoutes.devices
         case .deviceSale: DeviceRoutes.sales
         case .subscription: SubscriptionRoutes.resource

@@ -45,6 +45,8 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case taxRate(TaxRate)
     indirect case testClock(TestClock)
     indirect case billingSettings(BillingSettings)
+    indirect case portalConfiguration(PortalConfiguration)
+    indirect case portalSession(PortalSession)
     indirect case invoiceCounter(InvoiceCounter)
 
     func accept<Visitor: RecordVisitor>(_ visitor: Visitor) -> Visitor.Answer {
@@ -97,6 +99,8 @@ public enum MerchantRecord: Hashable, Sendable {
         case .taxRate(let record): visitor.visit(record) { .taxRate($0) }
         case .testClock(let record): visitor.visit(record) { .testClock($0) }
         case .billingSettings(let record): visitor.visit(record) { .billingSettings($0) }
+        case .portalConfiguration(let record): visitor.visit(record) { .portalConfiguration($0) }
+        case .portalSession(let record): visitor.visit(record) { .portalSession($0) }
         case .invoiceCounter(let record): visitor.visit(record) { .invoiceCounter($0) }
         }
     }
@@ -146,6 +150,8 @@ extension MerchantRecord: BinaryCodable {
         case .taxRate(let record): writer.fields(record)
         case .testClock(let record): writer.fields(record)
         case .billingSettings(let record): writer.fields(record)
+        case .portalConfiguration(let record): writer.fields(record)
+        case .portalSession(let record): writer.fields(record)
         case .invoiceCounter(let record): writer.fields(record)
         }
     }
@@ -194,6 +200,8 @@ extension MerchantRecord: BinaryCodable {
         case .taxRate: self = .taxRate(try reader.field())
         case .testClock: self = .testClock(try reader.field())
         case .billingSettings: self = .billingSettings(try reader.field())
+        case .portalConfiguration: self = .portalConfiguration(try reader.field())
+        case .portalSession: self = .portalSession(try reader.field())
         case .invoiceCounter: self = .invoiceCounter(try reader.field())
         case nil: throw .invalid(what: "record", offset: start)
         }

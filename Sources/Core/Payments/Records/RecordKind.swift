@@ -44,6 +44,8 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case invoice, invoiceItem, customerTransaction, coupon, promotionCode, taxRate, testClock
     case billingSettings, invoiceCounter
     case promotionCodeEntry = 180
+    case portalConfiguration = 184
+    case portalSession
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -132,6 +134,14 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             RecordSchema(
                 .init(record: rawValue, query: rawValue), needs: .billing,
                 created: .taxRateCreated, updated: .taxRateUpdated)
+        case .portalConfiguration:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue, list: rawValue), needs: .billing,
+                created: .portalConfigurationCreated, updated: .portalConfigurationUpdated)
+        case .portalSession:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue), needs: .billing,
+                created: .portalSessionCreated)
         case .billingSettings, .invoiceCounter:
             RecordSchema(.init(record: rawValue), needs: .billing)
         }
@@ -227,6 +237,11 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .coupon, .promotionCode, .taxRate, .testClock:
             .init(.followsMerchant, .replayed, catalog, .noPerson, .searched)
         case .billingSettings: .init(.followsMerchant, .carried, setting, .noPerson, .searched)
+        case .portalConfiguration: .init(.followsMerchant, .replayed, setting, .noPerson, .searched)
+        case .portalSession:
+            .init(
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
+                .erased(.objects, object: "billing_portal.session", prefix: "bps_"), .searched)
         case .invoiceCounter:
             .init(
                 .followsMerchant, .rebuilt(from: "its invoices"), .forever(because: "a position"),

@@ -213,6 +213,7 @@ extension MerchantRecord {
 
     fileprivate var shownInEvents: MerchantRecord {
         if case .endpoint(let endpoint) = self { return .endpoint(endpoint.withoutSecrets) }
+        if case .portalSession(let one) = self { return .portalSession(one.withoutSecrets) }
         return withoutSecrets
     }
 }

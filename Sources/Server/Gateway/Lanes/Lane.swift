@@ -47,6 +47,7 @@ package enum Lane: Hashable, Comparable, Sendable {
         case .invoice(let one): self = .customer(one.customer)
         case .invoiceItem(let one): self = .customer(one.customer)
         case .customerTransaction(let one): self = .customer(one.customer)
+        case .portalSession(let one): self = .customer(one.terms.customer)
         case .price(let price): self = .product(price.product, of: price.owner)
         case .checkout(.session(let session)):
             self = session.setup.map { .setup($0) } ?? .payment(PaymentID(stem: session.intent))

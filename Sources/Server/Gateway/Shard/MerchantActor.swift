@@ -202,7 +202,7 @@ package actor MerchantActor: LoopActor {
             return await ProofUse(use: use, start: start, end: end).store(under: key, in: shard)
         case .storedCard(let command):
             return await shard.storedCards?.run(command, in: context) ?? .failure(.unavailable)
-        case .catalog, .terms, .billing:
+        case .catalog, .terms, .billing, .portal:
             return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
         case .money(let command): return await passToTreasury(command, request, key)
         }

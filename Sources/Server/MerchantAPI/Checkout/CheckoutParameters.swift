@@ -5,7 +5,7 @@ import Requests
 /// Reads commands about checkout sessions and payment links.
 enum CheckoutParameters {
     /// The values of `locale` in the public API, with `hi` and `sw`. The page has English for some.
-    private static let locales = """
+    static let locales = """
         auto ar bg cs da de el en en-GB es es-419 et fi fil fr fr-CA he hi hi-IN hr hu id it ja ko \
         lt lv ms mt nb nl pl pt pt-BR ro ru sk sl sv sw th tr vi zh zh-HK zh-TW
         """.split(separator: " ").map { (String($0), String($0)) }
@@ -311,7 +311,7 @@ extension Parameters {
     }
 
     /// An address that the page sends browsers to: never one that runs a script.
-    fileprivate mutating func pageAddress(_ name: String) throws(APIError) -> String? {
+    mutating func pageAddress(_ name: String) throws(APIError) -> String? {
         guard let address = try text(name, characterCountMax: 2048) else { return nil }
         let scheme = ["https://", "http://"].first {
             address.lowercased().utf8.starts(with: $0.utf8)

@@ -12,19 +12,28 @@ enum CodeProblem: Sendable {
 /// Bounds the wrong promotion codes that payers enter at this node within an hour.
 struct CodeGuesses: Sendable {
     struct Guess {
-        fileprivate let page: CheckoutSubject
+        fileprivate let page: IdentifierStem
+        /// A link is shared by many payers, and a session is one's own.
+        fileprivate let pageCountMax: Int
         /// Nil where the address may be a proxy's, which all payers share.
         fileprivate let payer: Payer?
 
         init(at address: PaymentPageAddress, by request: APIRequest) {
-            page = address.subject
-            payer = request.payerAddress(isLive: address.owner.isLive).map {
-                Payer(owner: address.owner, address: IPAddress.subscriber(of: $0))
+            switch address.subject {
+            case .session(let id): self.init(id.stem, of: address.owner, by: request)
+            case .link(let id): self.init(id.stem, isShared: true, of: address.owner, by: request)
             }
         }
 
-        /// A link is shared by many payers, and a session is one's own.
-        fileprivate var pageCountMax: Int { if case .link = page { 300 } else { 10 } }
+        init(
+            _ page: IdentifierStem, isShared: Bool = false, of owner: MerchantMode,
+            by request: APIRequest
+        ) {
+            (self.page, pageCountMax) = (page, isShared ? 300 : 10)
+            payer = request.payerAddress(isLive: owner.isLive).map {
+                Payer(owner: owner, address: IPAddress.subscriber(of: $0))
+            }
+        }
     }
 
     fileprivate struct Payer: Hashable {
@@ -32,7 +41,7 @@ struct CodeGuesses: Sendable {
         let address: String
     }
 
-    private var pages = PeriodCounter<CheckoutSubject>(period: .seconds(3600))
+    private var pages = PeriodCounter<IdentifierStem>(period: .seconds(3600))
     private var payers = PeriodCounter<Payer>(period: .seconds(3600))
 
     /// An office's typing errors stay below it.

@@ -403,7 +403,7 @@ extension MerchantService {
 
 extension CommandReply {
     /// The state of the intent after a form; nil where only the session tells.
-    fileprivate func progress(isCard: Bool) throws(PageProblem) -> CheckoutProgress? {
+    func progress(isCard: Bool) throws(PageProblem) -> CheckoutProgress? {
         switch self {
         case .outcome(.refused(.object(.checkout(.formOutdated)), _), _): throw .changed
         case .outcome(.refused(.object(.method(let refusal)), _), _):
@@ -443,11 +443,11 @@ extension APIResponse {
         ("X-Content-Type-Options", "nosniff"),
     ]
 
-    fileprivate static func seeOther(_ location: String) -> APIResponse {
+    static func seeOther(_ location: String) -> APIResponse {
         APIResponse(status: 303, headers: privateHeaders + [("Location", location)], body: [])
     }
 
-    fileprivate static func step(_ members: (inout JSONWriter) -> Void) -> APIResponse {
+    static func step(_ members: (inout JSONWriter) -> Void) -> APIResponse {
         APIResponse(
             status: 200, headers: privateHeaders + [("Content-Type", "application/json")],
             body: JSONWriter.object(members))

@@ -79,18 +79,8 @@ struct MethodForm {
         return choice.asksForCard || problem == .holder && choice.asksForName
     }
 
-    /// A field, with the message that the script shows for a wrong entry.
     func field(_ kind: PageProblem, _ label: String, _ attributes: HTMLText) -> HTMLText {
-        let id = kind.rawValue
-        let error = problem.flatMap { $0.field == id ? locale.message($0) : nil }
-        let state: HTMLText = error == nil ? "" : #" aria-invalid="true" autofocus"#
-        let brand: HTMLText = kind == .number ? #"<span id="brand" aria-live="polite"></span>"# : ""
-        return """
-            <div class="field"><label for="\(id)">\(label)</label>\(brand)
-            <input id="\(id)" \(attributes) required aria-describedby="\(id)-error" \
-            data-wrong="\(locale.message(kind))"\(state)>
-            <p id="\(id)-error" class="error" aria-live="polite">\(error ?? "")</p></div>
-            """
+        CardFields(locale: locale, problem: problem).field(kind, label, attributes)
     }
 
     /// Tells why a form for a card has no field for it.
@@ -99,25 +89,7 @@ struct MethodForm {
     }
 
     private func card(_ holder: HTMLText) -> HTMLText {
-        let texts = locale.texts
-        // Chromium keeps fields without `autocomplete="off"` in the tab's history.
-        let digits: HTMLText =
-            #"autocomplete="off" inputmode="numeric" dir="ltr" spellcheck="false""#
-        let number: HTMLText = #"name="card[number]" data-purpose="cc-number" \#(digits)"#
-        let expiry: HTMLText = """
-            name="expiry" data-purpose="cc-exp" placeholder="\(texts.expiryHint)" \
-            data-past="\(texts.expiredCard)" \(digits)
-            """
-        let code: HTMLText = #"name="card[cvc]" data-purpose="cc-csc" \#(digits)"#
-        let name: HTMLText = #"autocomplete="cc-name" \#(holder)"#
-        return """
-            \(field(.number, texts.number, number))
-            <div class="pair">
-            \(field(.expiry, texts.expiry, expiry))
-            \(field(.code, texts.code, code))
-            </div>
-            \(field(.name, texts.name, name))
-            """
+        CardFields(locale: locale, problem: problem).card(holder)
     }
 
     private func providers(of market: MobileMarket) -> HTMLText {

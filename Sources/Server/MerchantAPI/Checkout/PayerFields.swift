@@ -114,6 +114,21 @@ struct PayerFields {
         }
     }
 
+    /// For a customer's details in the portal.
+    init(phone: [PayerField], shipping: [PayerField], billing: [PayerField]) {
+        (self.phone, self.shipping, self.billing, custom) = (phone, shipping, billing, [])
+    }
+
+    /// A name and an address in any country.
+    static func address(isShipping: Bool) -> [PayerField] {
+        parts.map {
+            PayerField(
+                target: isShipping ? .shipping($0.part) : .billing($0.part),
+                id: (isShipping ? "shipping_" : "billing_") + $0.word, countries: CountryNames.codes
+            )
+        }
+    }
+
     var all: [PayerField] { phone + shipping + billing + custom }
 
     func read(_ form: CardEntry) throws(WrongEntry) -> Entries {

@@ -23,6 +23,20 @@ struct QuestionForm {
         }
     }
 
+    /// For a customer's details in the portal.
+    init(
+        _ fields: PayerFields, of customer: Customer.Details, _ texts: QuestionTexts, wrong: String?
+    ) {
+        (self.fields, self.texts, self.wrong) = (fields, texts, wrong)
+        (payer, answers) = (customer.contact, Answers())
+        answers?.shipping = customer.shipping
+    }
+
+    /// All fields of those details.
+    var details: HTMLText {
+        HTMLText([html(fields.phone), html(fields.billing), group(texts.shipping, fields.shipping)])
+    }
+
     /// Stands between the e-mail address and the card.
     var beforeCard: HTMLText {
         HTMLText([html(fields.phone), group(texts.shipping, fields.shipping), html(fields.custom)])

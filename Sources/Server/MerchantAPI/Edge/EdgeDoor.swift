@@ -128,6 +128,7 @@ extension APIRequest {
 
     /// Of the account in the address of a payment page or a device's upload.
     package var slotInPath: Slot? {
-        (PaymentPageAddress(path)?.owner ?? DeviceAddress(path)?.owner)?.merchant.stem.slot
+        let owner = PaymentPageAddress(path)?.owner ?? BillingAddress(path)?.owner
+        return (owner ?? DeviceAddress(path)?.owner)?.merchant.stem.slot
     }
 }

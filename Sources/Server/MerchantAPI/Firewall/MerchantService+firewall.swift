@@ -8,6 +8,7 @@ extension Page {
         case .oauth, .device: .guarded
         case .description, .reference, .logo, .receipt: .open
         case .payment: .payer(of: PaymentPageAddress(path)?.owner)
+        case .billing(let address): .payer(of: address.owner)
         }
     }
 }

@@ -23,7 +23,9 @@ enum RefusalPage {
         let isBrowser = request.header("accept")?.hasPrefix("text/html") == true
         // A browser would keep a form with its card in the history.
         if isBrowser, request.method == "POST", request.path.hasPrefix(PaymentPageAddress.prefix) {
-            let page = PaymentPageAddress(request.path)?.path ?? PaymentPageAddress.prefix
+            let page =
+                PaymentPageAddress(request.path)?.path ?? BillingAddress(request.path)?.path
+                ?? PaymentPageAddress.prefix
             let next = id.map { prefix + $0 } ?? page
             return APIResponse(status: 303, headers: [("Location", next)], body: [])
         }

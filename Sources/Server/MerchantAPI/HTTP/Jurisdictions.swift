@@ -24,6 +24,7 @@ extension MerchantService {
     /// - Parameter head: the request without its body.
     public func misdirection(of head: APIRequest) async -> APIResponse? {
         if let answer = misdirection(ofPaymentPage: head) { return answer }
+        if let answer = misdirection(ofBillingPage: head) { return answer }
         guard let route = try? RouteMatch(head)?.route, route.mayCarryCard,
             let caller = try? await caller(of: head),
             let error = misdirection(of: route, by: caller, path: head.path)

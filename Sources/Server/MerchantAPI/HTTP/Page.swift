@@ -14,6 +14,8 @@ enum Page {
     /// Any address below `/pay/receipts/`.
     case receipt
     case logo(LogoAddress)
+    /// An invoice, or the customer portal.
+    case billing(BillingAddress)
     /// `openapi.yaml`, which describes the API.
     case description
     case reference
@@ -57,6 +59,10 @@ enum Page {
         }
         if request.method != "POST", let page = ScriptPage(path: path) {
             self = .script(page)
+            return
+        }
+        if let address = BillingAddress(path) {
+            self = .billing(address)
             return
         }
         if path.hasPrefix(PaymentPageAddress.prefix) {
@@ -107,6 +113,10 @@ extension MerchantService {
         case .payment:
             let response = await showPaymentPage(request, deadline)
             count("\(request.shownMethod) \(PaymentPageAddress.template)", status: response.status)
+            return response
+        case .billing(let address):
+            let response = await show(address, request, deadline)
+            count("\(request.shownMethod) \(address.template)", status: response.status)
             return response
         case .receipt:
             let response = await showReceipt(request, deadline)

@@ -9,11 +9,15 @@ struct ShopReturn {
     private let kind: String
     private let id: String
     private let clientSecret: String
+    /// The way to an invoice's page, for a challenge that a renewal or the merchant has begun.
+    private var invoice: ReturnAddress?
 
     init(_ payment: Payment) {
         status = payment.passedChallenge(of: nil) == nil ? payment.statusName.result : "succeeded"
         (kind, id) = ("payment_intent", payment.id.description)
         clientSecret = payment.clientSecretText
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        invoice = payment.terms.details.invoice.map { ReturnAddress(.invoice($0), of: owner) }
     }
 
     init(_ intent: SetupIntent) {
@@ -30,7 +34,10 @@ struct ShopReturn {
         // A processor's redirect does not tell the shop around the dialog; this page has no button.
         let ancestors = framing.isFramed ? "*" : framing.ancestors
         guard let url = redirect?.returnURL else {
-            return .page(200, "Thank you", text, ancestors: ancestors)
+            let onward =
+                framing.isFramed ? nil : invoice.map { ("Refresh", "0; url=\($0.path)?sent=1") }
+            return .page(
+                200, "Thank you", text, ancestors: ancestors, more: onward.map { [$0] } ?? [])
         }
         let fragment = url.drop { $0 != "#" }
         let address = url.dropLast(fragment.count)

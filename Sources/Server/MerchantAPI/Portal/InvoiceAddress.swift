@@ -19,20 +19,14 @@ struct InvoiceAddress: Sendable {
     }
 
     init?(_ path: String) {
-        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-        // The secret comes back in redirects, so it has only letters and digits.
-        guard parts.count == 7, path.hasPrefix(Self.prefix), ["live", "test"].contains(parts[3]),
-            let merchant = MerchantID(parts[4]), let id = InvoiceID(parts[5]),
-            (1...64).contains(parts[6].utf8.count),
-            parts[6].utf8.allSatisfy({ Base62.value(of: $0) != nil })
+        guard let (owner, parts) = BillingAddress.parts(of: path, after: Self.prefix),
+            parts.count == 2, let id = InvoiceID(parts[0]),
+            let secret = BillingAddress.secret(parts[1])
         else { return nil }
-        owner = MerchantMode(merchant: merchant, isLive: parts[3] == "live")
-        (invoice, secret) = (id, String(parts[6]))
+        (self.owner, invoice, self.secret) = (owner, id, secret)
     }
 
-    var path: String {
-        "\(Self.prefix)\(owner.isLive ? "live" : "test")/\(owner.merchant)/\(invoice)/\(secret)"
-    }
+    var path: String { "\(BillingAddress.path(Self.prefix, owner))/\(invoice)/\(secret)" }
 }
 
 extension Invoice {

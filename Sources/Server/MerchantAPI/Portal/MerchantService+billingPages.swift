@@ -1,0 +1,183 @@
+import Environment
+import Payments
+import Primitives
+import Requests
+import Risk
+import Vault
+
+// The way into an invoice's page and into the portal, and the commands that both send.
+
+extension MerchantService {
+    func show(
+        _ address: BillingAddress, _ request: APIRequest, _ deadline: MonotonicInstant
+    ) async -> APIResponse {
+        var visit = visit(to: address, request, deadline)
+        if let elsewhere = misdirection(of: visit) { return elsewhere }
+        guard visitsInFlight < limits.requestsInFlightMax else { return visit.busy }
+        visitsInFlight += 1
+        defer { visitsInFlight -= 1 }
+        guard gateway.clusterVersion.supports(.billing) else { return visit.missing }
+        do throws(APIError) {
+            var response: APIResponse
+            switch address {
+            case .invoice(let invoice):
+                guard let page = try await InvoiceVisit(invoice, &visit) else {
+                    return visit.missing
+                }
+                response = try await page.response()
+            case .portal(let portal):
+                guard let session = try await PortalVisit.session(at: portal, visit) else {
+                    return visit.missing
+                }
+                guard let page = try await PortalVisit(session, portal.part, &visit) else {
+                    return visit.ended(backTo: session.terms.returnURL)
+                }
+                response = try await page.response()
+            case .comeBack(let way): return try await comeBack(by: way, visit)
+            }
+            response.headers.append(
+                address.wayBack.cookie(
+                    leadingTo: address.path + visit.query.lasting.text,
+                    isSecure: request.origin?.hasPrefix("https://") == true))
+            return response
+        } catch {
+            return visit.busy
+        }
+    }
+
+    /// Sends the browser to a node of the merchant's jurisdiction, by the head of its request.
+    func misdirection(ofBillingPage head: APIRequest) -> APIResponse? {
+        BillingAddress(head.path).flatMap { misdirection(of: visit(to: $0, head, head.receivedAt)) }
+    }
+
+    private func visit(
+        to address: BillingAddress, _ request: APIRequest, _ deadline: MonotonicInstant
+    ) -> BillingVisit {
+        BillingVisit(
+            request: request, address: address, query: VisitQuery(request.query),
+            reader: reader(forPageOf: address.owner, deadline))
+    }
+
+    private func misdirection(of visit: BillingVisit) -> APIResponse? {
+        guard let guide, case let home = guide.jurisdiction(of: visit.owner.merchant),
+            home != guide.jurisdiction
+        else { return nil }
+        guard let origin = guide.addresses(in: home).first(where: { $0 != visit.request.origin })
+        else { return visit.busy }
+        var query = visit.query
+        if visit.isForm { query.problem = .retry }
+        return visit.next(origin + visit.address.path + query.text)
+    }
+
+    private func comeBack(by way: ReturnAddress, _ visit: BillingVisit) async throws(APIError)
+        -> APIResponse
+    {
+        let wasSent = visit.query.wasSent
+        if let (page, query) = way.page(in: visit.request) {
+            guard case .portal(let portal) = page else {
+                return visit.next(page.path + query.text { $0.wasSent = wasSent })
+            }
+            let path = portal.path(of: wasSent ? .card : .home)
+            return visit.next(path + query.text { $0.wasSent = wasSent })
+        }
+        // A bank's app may come back in another browser. The customer has asked for this already.
+        if case .session(let id) = way.subject,
+            let session: PortalSession = try await visit.record(id.stem),
+            let setup = session.setup, let intent: SetupIntent = try await visit.record(setup.stem),
+            case .succeeded = intent.status,
+            case .failure = await perform(.object(.portal(.act(id, .adoptCard))), for: visit)
+        {
+            throw .unavailable
+        }
+        return visit.farewell
+    }
+
+    // MARK: Commands
+
+    /// Sends a page's command. A form's name becomes its idempotency key, so that a form that is
+    /// sent twice acts once, and both requests get the answer.
+    func perform(_ command: MerchantCommand, for visit: BillingVisit, form: String? = nil) async
+        -> CommandReply
+    {
+        let digest = form.map { sha256Digest(of: Array("form \(visit.address.path) \($0)".utf8)) }
+        let claim = digest.map {
+            IdempotencyClaim(keyDigest: Array($0.prefix(16)), fingerprint: $0)
+        }
+        let deadline = visit.reader.deadline
+        while true {
+            let reply = await gateway.perform(
+                MerchantRequest(
+                    merchant: visit.owner.merchant, isLive: visit.owner.isLive,
+                    requestID: "req_" + Base62.random(14, from: random),
+                    claim: claim ?? .minted(from: random), command: command, deadline: deadline))
+            guard case .failure(.keyInUse) = reply, loop.now < deadline else { return reply }
+            await loop.sleep(for: .milliseconds(100))
+        }
+    }
+
+    /// The sealed card of a form, or the method for a processor's page. Wipes the form.
+    func newMethod(from entry: CardEntry, _ form: CardForm, _ visit: BillingVisit)
+        async throws(PageProblem) -> NewPaymentMethod
+    {
+        defer { entry.wipe() }
+        let caller = payer(of: visit)
+        guard !form.usesProcessorPage else {
+            let payer = try entry.payer(email: form.email, hasName: false)
+            return .processorPage(newMethodID(for: caller), billing: payer, metadata: [])
+        }
+        let context = ReadingContext(
+            isLive: visit.owner.isLive, merchantName: visit.shop.name,
+            now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
+            random: random, takesCardNumbers: limits.takesCardNumbers)
+        let card = try entry.card(email: form.email, in: context)
+        guard let sealed = try? await seal(card, for: caller) else { throw .busy }
+        return sealed
+    }
+
+    /// Has a card tried for a payer who is present, within the limits against card testing.
+    ///
+    /// - Returns: the state of the intent; nil where another request has moved it.
+    func tryCard(
+        _ entry: CardEntry, _ visit: BillingVisit,
+        _ command: (ConfirmationContext) -> MerchantCommand
+    ) async throws(PageProblem) -> CheckoutProgress? {
+        let (caller, request) = (payer(of: visit), visit.request)
+        guard
+            callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
+                == nil
+        else {
+            reputation?.noteCardTesting(by: caller, from: request.remoteAddress)
+            throw .tooMany
+        }
+        let redirect = request.origin.map {
+            Redirect(origin: $0, returnURL: $0 + visit.address.wayBack.path + "?sent=1")
+        }
+        let visitor = Payer(
+            address: request.payerAddress(isLive: caller.isLive), rhythm: Rhythm(entry.rhythm),
+            gateway.clusterVersion)
+        let presence = ConfirmationContext(
+            declinesOnAction: redirect == nil, redirect: redirect, screening: Screening(visitor))
+        let reply = await perform(command(presence), for: visit, form: "card " + entry.name)
+        // The invoice takes no money now, and its page tells why.
+        if case .outcome(.refused(.object(.billing), _), _) = reply { return nil }
+        let progress = try reply.progress(isCard: true)
+        if case .declined? = progress, case .outcome(_, replayOf: nil) = reply {
+            callerLimits.addDecline(of: caller, from: request.remoteAddress, at: loop.now)
+        }
+        return progress
+    }
+
+    /// Counts every code that a customer enters: the portal needs few.
+    func mayGuessCode(in session: PortalSession, by request: APIRequest) -> Bool {
+        let guess = CodeGuesses.Guess(session.id.stem, of: session.owner, by: request)
+        return codeGuesses.begin(guess, at: loop.now)
+    }
+
+    private func payer(of visit: BillingVisit) -> Caller {
+        let owner = visit.owner
+        return Caller(
+            merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "", name: visit.shop.name,
+            keyDigest: [], access: .only([]), shownKey: "",
+            limits: visit.shop.limits.ofPayer(visit.request, isLive: owner.isLive))
+    }
+}
