@@ -28,14 +28,14 @@ struct PortalActions {
     {
         var change = SubscriptionChange(id: id, subscription: subscription, action: action)
         change.expected = try? await change.command(in: context).command
-        // A retry may find its own change. The request then waits for that one's payment, and decides
-        // nothing. In any other case the condition refuses the empty update.
+        // A retry may find its own change. The request then waits for that one's payment, and
+        // decides nothing. In any other case the condition refuses the empty update.
         let command = change.expected ?? .updateSubscription(subscription, SubscriptionUpdate())
         return await BillingRequest(context, condition: change).run(command)
     }
 
-    /// A subscription's own card comes before the customer's, so those change too. The session comes
-    /// last: until then the page asks again.
+    /// A subscription's own card comes before the customer's, so those change too. The session
+    /// comes last: until then the page asks again.
     private func adoptCard() async -> CommandReply {
         if let access = try? await context.access(id),
             let method = await context.newCard(of: access),

@@ -9,6 +9,7 @@ extension ParameterFate {
             (payments, "application_fee_amount=0| on_behalf_of transfer_data"),
             (holds, "application_fee_amount=0| transfer_data"),
             (setups, "on_behalf_of"),
+            ("POST billing_portal/sessions", "on_behalf_of"),
             (
                 "POST charges charges/:id/capture",
                 "application_fee application_fee_amount=0| destination on_behalf_of transfer_data"
@@ -39,6 +40,7 @@ extension ParameterFate {
                 """
                 POST payment_intents payment_intents/:id setup_intents setup_intents/:id
                 checkout/sessions customer_sessions payment_methods/:id/attach
+                billing_portal/sessions
                 """,
                 "customer_account"
             ),
@@ -503,6 +505,21 @@ extension ParameterFate {
                 intended_submission_method=manual|prefer_manual|prefer_smart_disputes
                 """
             )),
+        .refused(
+            """
+            The portal opens only by a session that the merchant makes, takes cards, and makes a
+            change at once. It has no login page, offers to stay, or reasons of the merchant's own.
+            """,
+            (
+                "POST billing_portal/configurations billing_portal/configurations/:id",
+                """
+                login_page login_page[enabled]=false
+                features[payment_method_update][payment_method_configuration]=
+                features[subscription_cancel][cancellation_reason][feedback_options]=
+                features[subscription_update][schedule_at_period_end][conditions]=
+                """
+            ),
+            ("POST billing_portal/sessions", "flow_data[subscription_cancel][retention]")),
         .refused(
             "A file has no public link.",
             ("POST files", "file_link_data file_link_data[create]=false")),

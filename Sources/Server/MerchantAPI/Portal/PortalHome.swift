@@ -82,10 +82,12 @@ struct PortalHome {
             guard invoice.customer == portal.session.terms.customer,
                 let path = portal.path(of: invoice)
             else { return nil }
+            let day = layout.day(invoice.finalization?.at ?? invoice.created)
             return """
-                <li><a href="\(path)"><span>\(layout.day(invoice.finalization?.at ?? invoice.created))
+                <li><a href="\(path)"><span>\(day)
                 <small><bdi>\(invoice.number ?? "")</bdi></small></span>
-                \(layout.amount(invoice.total, invoice.currency)) \(layout.badge(invoice.status))</a></li>
+                \(layout.amount(invoice.total, invoice.currency))
+                \(layout.badge(invoice.status))</a></li>
                 """
         }
         guard !rows.isEmpty else { return "" }

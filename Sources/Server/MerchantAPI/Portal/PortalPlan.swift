@@ -120,7 +120,8 @@ struct PortalPlan {
         }
         let error = portal.visit.query.problem == .entry ? questions.badEntry : ""
         return """
-            <fieldset><legend>\(words.why) (\(questions.optional))</legend>\(HTMLText(options))</fieldset>
+            <fieldset><legend>\(words.why) (\(questions.optional))</legend>
+            \(HTMLText(options))</fieldset>
             <div class="field"><label for="comment">\(words.comment) (\(questions.optional))</label>
             <input id="comment" name="comment" maxlength="\(String(Self.commentLengthMax))" \
             aria-describedby="comment-error">

@@ -30,7 +30,8 @@ enum PortalRoutes {
             key: .customerPortal, team: .develop, feature: .billing),
     ]
 
-    /// A merchant has few configurations, so the filters need no index. The deadline bounds the walk.
+    /// A merchant has few configurations, so the filters need no index. The deadline bounds the
+    /// walk.
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
         let isActive = try call.parameters.boolean("active")
         let isDefault = try call.parameters.boolean("is_default")

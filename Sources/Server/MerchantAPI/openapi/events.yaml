@@ -129,6 +129,8 @@ components:
                 - $ref: "#/components/schemas/PromotionCode"
                 - $ref: "#/components/schemas/TaxRate"
                 - $ref: "#/components/schemas/TestClock"
+                - $ref: "#/components/schemas/PortalConfiguration"
+                - $ref: "#/components/schemas/PortalSession"
             previous_attributes:
               description: >-
                 The earlier values of the members that an update has changed; of `metadata`, those
@@ -170,6 +172,8 @@ components:
             invoice.paid, invoice.payment_action_required, invoice.payment_failed,
             invoice.payment_succeeded, invoice.updated, invoice.voided, invoice_payment.paid,
             invoiceitem.created, invoiceitem.deleted,
+            billing_portal.configuration.created, billing_portal.configuration.updated,
+            billing_portal.session.created,
             privacy.redaction_job.canceled, privacy.redaction_job.created,
             privacy.redaction_job.ready, privacy.redaction_job.succeeded, device.created,
             device.gap_detected, device.revoked, device.sale.conflicted, device.sale.refused,
