@@ -84,6 +84,21 @@ struct TokenTests {
         #expect(sandbox.savedCards.map(\.payments) == [sandbox.lines.map(\.payment)])
     }
 
+    @Test("a subscription's first payment is the shopper's, and later ones continue it")
+    func series() throws {
+        let card = try Setup.card(Self.visa, at: sandbox)
+        for (presence, interaction) in [(Purchase.present, "Ecommerce"), (Self.absent, "ContAuth")]
+        {
+            let credential = StoredCredential(
+                initiator: presence.isOffSession ? .merchant : .cardholder,
+                networkTransactionID: nil, isRecurring: true)
+            #expect(try charge(card, presence.with(credential)).hold().facts != nil)
+            let body = try #require(sandbox.bodies.last)
+            #expect(body["shopperInteraction"].text == interaction)
+            #expect(body["recurringProcessingModel"] == "Subscription")
+        }
+    }
+
     @Test("an issuer that wants a challenge declines off session, and challenges on session")
     func challenges() throws {
         #expect(try charge(Setup.card("4000002500003155", at: sandbox)).hold().facts != nil)

@@ -20,6 +20,7 @@ from support.money import Merchant
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 from support.site import SiteCluster, must, running_site
 from support.waiting import eventually
+from test_collection import Member
 
 # In France a low fraud rate is declared for test mode. In Italy the brand decides the link.
 FRANCE = """
@@ -253,6 +254,20 @@ def test_a_card_is_saved_with_authentication(shops: dict[str, Shop]) -> None:
     absent = {"error_on_requires_action": True}
     assert declined(set_up, live, "adyen", **absent).code == "authentication_required"
     assert set_up(live, "adyen", **options(three_d_secure=PROOF)).status == "succeeded"
+
+
+@pytest.mark.parametrize(("country", "card"), [("DE", "de"), ("GB", "gb")])
+def test_a_subscription_is_authenticated_once(
+    shops: dict[str, Shop], country: str, card: str
+) -> None:
+    member = Member(shops[country].test, card, "eur")
+    member.subscribe(trial_period_days=1)
+    # No cardholder has authenticated the attached card so far.
+    assert member.renew().status == "open"
+    assert member.payment().last_payment_error.code == "authentication_required"
+    approve(member.confirm(member.card))
+    assert member.renew().status == "paid"
+    assert exemption(member.payment()) == "merchant_initiated"
 
 
 @pytest.mark.parametrize("link", KINDS)

@@ -79,6 +79,25 @@ struct DialectConnectorTests {
         #expect(kinds == [.hold, .authenticated, .recurring, nil])
     }
 
+    @Test(
+        "the host is told a payment's place in a series",
+        arguments: [
+            ("sunny", 46, "4801"), ("iso1987-bcd", 48, "RC001"), ("iso1993", 48, "007001"),
+        ] as [(String, FieldNumber, String)])
+    func series(name: String, field: FieldNumber, tag: String) throws {
+        let connector = try ISO8583Connector(name)
+        var hold = try Operations()["hold"]
+        for (initiator, mark) in [(StoredCredential.Initiator.cardholder, "F"), (.merchant, "R")] {
+            for isRecurring in [false, true] {
+                let credential = StoredCredential(
+                    initiator: initiator, networkTransactionID: nil, isRecurring: isRecurring)
+                #expect(try StoredCredential(encoded: credential.encoded) == credential)
+                hold.presence = hold.presence.with(credential)
+                #expect(try connector.whole(hold).text(field)?.contains(tag + mark) == isRecurring)
+            }
+        }
+    }
+
     @Test("a dialect can tell the host an exemption") func exemption() throws {
         let text = try #require(Dialect.text(ofShipped: "iso1987-bcd")).replacing(
             "48.EC: $eci", with: "48.EX: { by: exemption, low_value: \"04\" }")

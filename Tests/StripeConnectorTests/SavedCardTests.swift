@@ -107,6 +107,14 @@ import WebWire
             sandbox.stripe.savedCards.map { $0.payments.last == purchase.intent } == [false, true])
     }
 
+    @Test("a renewal is off session as a recurring payment") func renewal() throws {
+        let credential = StoredCredential(
+            initiator: .merchant, networkTransactionID: nil, isRecurring: true)
+        try Purchase(method: sandbox.save(), at: sandbox, presence: absent.with(credential))
+            .charge()
+        #expect(sandbox.calls.compactMap { $0.form["off_session"] } == ["recurring"])
+    }
+
     @Test("the test cards behave off session as Stripe documents")
     func offSession() throws {
         func hold(_ number: String) throws -> Reading {

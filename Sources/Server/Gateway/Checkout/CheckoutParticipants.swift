@@ -81,7 +81,9 @@ struct FormParticipant: PaymentParticipant {
         let method = await MethodResolver(context).register(new)
         let storesCard =
             payment.details.futureUsage != nil && (terms.customer != nil || terms.createsCustomer)
-        let credential = StoredCredential(initiator: .cardholder, networkTransactionID: nil)
+        let credential = StoredCredential(
+            initiator: .cardholder, networkTransactionID: nil,
+            isRecurring: terms.subscription != nil)
         var presence = form.presence
         if storesCard, new.instrument.regional == nil { presence = presence.with(credential) }
         do throws(MethodRefusal) {

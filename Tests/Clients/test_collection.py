@@ -1,0 +1,147 @@
+"""An invoice's one payment: who may change it, and every way in which it is paid."""
+
+import time
+from typing import Any
+
+import pytest
+import requests
+import stripe
+from support.demo import Demo
+from support.money import Merchant
+from support.waiting import eventually
+
+DAY, HOUR = 86_400, 3600
+
+
+class Member:
+    """A customer on a test clock, with a daily subscription."""
+
+    def __init__(self, v1: Any, card: str | None = None, currency: str = "usd"):
+        self.v1, self.now = v1, int(time.time())
+        self.clock = v1.test_helpers.test_clocks.create({"frozen_time": self.now}).id
+        self.id = v1.customers.create({"test_clock": self.clock}).id
+        price = {"currency": currency, "unit_amount": 7700, "recurring": {"interval": "day"}}
+        self.price = v1.prices.create(price | {"product_data": {"name": "News"}}).id
+        self.card = card and self.attach(card)
+
+    def attach(self, card: str) -> str:
+        return self.v1.payment_methods.attach(f"pm_card_{card}", {"customer": self.id}).id
+
+    def subscribe(self, **more: Any) -> Any:
+        terms = {"customer": self.id, "items": [{"price": self.price}]}
+        if self.card:
+            terms["default_payment_method"] = self.card
+        self.subscription = self.v1.subscriptions.create(terms | more).id
+        return self.invoice()
+
+    def renew(self, days: int = 1) -> Any:
+        self.now += days * DAY
+        clocks = self.v1.test_helpers.test_clocks
+        clocks.advance(self.clock, {"frozen_time": self.now + 2 * HOUR})
+        eventually(lambda: clocks.retrieve(self.clock).status == "ready")
+        return self.invoice()
+
+    def read(self) -> Any:
+        return self.v1.subscriptions.retrieve(self.subscription)
+
+    def invoice(self) -> Any:
+        return self.v1.invoices.retrieve(self.read().latest_invoice, {"expand": ["payments"]})
+
+    def payment(self) -> Any:
+        id = self.invoice().payments.data[0].payment.payment_intent
+        return self.v1.payment_intents.retrieve(id, {"expand": ["latest_charge"]})
+
+    def cards(self) -> int:
+        return len(self.v1.payment_methods.list({"customer": self.id}).data)
+
+    def confirm(self, card: str) -> Any:
+        method = card if card.startswith("pm_") else f"pm_card_{card}"
+        form = {"payment_method": method, "return_url": "https://shop.example"}
+        return self.v1.payment_intents.confirm(self.payment().id, form)
+
+
+def approve(payment: Any) -> None:
+    url = payment.next_action.redirect_to_url.url
+    answer = requests.post(url, {"answer": "approve"}, allow_redirects=False, timeout=30)
+    assert answer.status_code < 400
+
+
+@pytest.fixture(scope="module")
+def shop(demo: Demo) -> Merchant:
+    return Merchant(demo)
+
+
+def test_only_its_invoice_changes_or_cancels_the_payment(shop: Merchant):
+    member = Member(shop.v1)
+    invoice = member.subscribe(payment_behavior="default_incomplete")
+    payments, id = shop.v1.payment_intents, member.payment().id
+    other = shop.v1.customers.create().id
+    for change in ({"amount": 100}, {"currency": "eur", "amount": 7700}, {"customer": other}):
+        with pytest.raises(stripe.InvalidRequestError, match="created by an invoice"):
+            payments.update(id, change)
+    with pytest.raises(stripe.InvalidRequestError, match="created by an invoice"):
+        payments.confirm(id, {"payment_method": "pm_card_visa", "capture_method": "manual"})
+    with pytest.raises(stripe.InvalidRequestError, match="Void the invoice"):
+        payments.cancel(id)
+    assert payments.update(id, {"metadata": {"note": "kept"}}).amount == 7700
+    shop.v1.invoices.void_invoice(invoice.id)
+    with pytest.raises(stripe.InvalidRequestError):
+        payments.confirm(id, {"payment_method": "pm_card_visa"})
+    eventually(lambda: payments.retrieve(id).status == "canceled")
+
+
+@pytest.mark.parametrize("saves", ["off", "on_subscription"])
+def test_a_paying_card_is_saved_as_the_settings_say(shop: Merchant, saves: str):
+    member, kept = Member(shop.v1), saves != "off"
+    settings = {"save_default_payment_method": saves}
+    member.subscribe(payment_behavior="default_incomplete", payment_settings=settings)
+    first = member.confirm("visa").payment_method
+    assert (member.invoice().status, member.read().status, member.cards()) == ("paid", "active", 1)
+    assert member.read().default_payment_method == (first if kept else None)
+    shop.v1.payment_methods.detach(first)
+    assert (member.renew().status, member.read().status) == ("open", "past_due")
+    second = member.confirm("mastercard").payment_method
+    assert (member.read().status, member.cards()) == ("active", int(kept))
+    assert member.read().default_payment_method == (second if kept else None)
+
+
+def test_a_renewal_that_needs_its_cardholder_is_paid_after_the_challenge(shop: Merchant):
+    member = Member(shop.v1, "authenticationRequired")
+    member.subscribe(trial_period_days=1)
+    invoice = member.renew()
+    assert (invoice.status, invoice.attempt_count, member.read().status) == ("open", 1, "past_due")
+    assert invoice.hosted_invoice_url and member.payment().status == "requires_action"
+    told = shop.v1.events.list({"type": "invoice.payment_action_required"}).data
+    assert [it.data.object.id for it in told].count(invoice.id) == 1
+    approve(member.confirm(member.card))
+    assert (member.invoice().status, member.read().status) == ("paid", "active")
+
+
+def test_another_card_ends_an_open_challenge(shop: Merchant):
+    member = Member(shop.v1, "authenticationRequired")
+    invoice = member.subscribe()
+    assert (member.read().status, member.payment().status) == ("incomplete", "requires_action")
+    paid = shop.v1.invoices.pay(invoice.id, {"payment_method": member.attach("visa")})
+    assert (paid.status, member.read().status) == ("paid", "active")
+    assert [it.paid for it in shop.v1.charges.list({"customer": member.id})] == [True]
+
+
+def test_a_sepa_mandate_pays_each_period(regional_demo: Demo):
+    v1 = Merchant(regional_demo).v1
+    member = Member(v1, currency="eur")
+    form = {"customer": member.id, "payment_method_types": ["sepa_debit"], "confirm": True}
+    form["mandate_data"] = {"customer_acceptance": {"type": "offline"}}
+    form["payment_method_data"] = {
+        "type": "sepa_debit",
+        "sepa_debit": {"iban": "AT611904300234573201"},
+        "billing_details": {"name": "Zoë", "email": "zoe@example.com"},
+    }
+    setup = v1.setup_intents.create(form)
+    member.card = setup.payment_method
+    mandates = []
+    for step in (member.subscribe, member.renew):
+        step()
+        assert member.read().status == "active"
+        eventually(lambda: member.invoice().status == "paid", within=30)
+        mandates.append(member.payment().latest_charge.payment_method_details.sepa_debit.mandate)
+    assert mandates == [setup.mandate] * 2
