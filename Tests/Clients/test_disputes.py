@@ -231,7 +231,7 @@ def test_the_card_with_a_wrong_postal_code_says_so(shop):
     ("path", "name"),
     [
         ("subscription_schedules", "Subscription schedules"),
-        ("invoices", "Invoices"),
+        ("credit_notes", "Credit notes"),
         ("transfers", "Connect"),
     ],
 )

@@ -43,6 +43,10 @@ PARAMETERS = {
     "POST /v1/events/:id/retry": "webhook_endpoint={webhook_endpoints}",
     "POST /v1/customers/:id/subscriptions": "plan={prices}",
     "POST /v1/test_helpers/test_clocks/:id/advance": "frozen_time=1800000001",
+    "POST /v1/customers/:id/balance_transactions": "amount=1&currency=usd",
+    "POST /v1/invoices/:id/add_lines": "lines[0][amount]=1",
+    "POST /v1/invoices/:id/update_lines": "lines[0][id]={lines}",
+    "POST /v1/invoices/:id/remove_lines": "lines[0][id]={lines}&lines[0][behavior]=delete",
     "POST /firewall/rules/:id": "enforced=true",
     "POST /members/:id": "role=viewer",
 }
@@ -58,6 +62,9 @@ IDS_IN_FORMS = [
     "POST /v1/setup_intents?customer={customers}",
     "POST /v1/subscriptions?customer={own_customer}&plan={prices}",
     "POST /v1/subscription_items?subscription={subscriptions}&price={prices}",
+    "POST /v1/invoices?customer={customers}",
+    "POST /v1/invoices/create_preview?subscription={subscriptions}",
+    "POST /v1/invoiceitems?customer={own_customer}&amount=1&currency=usd&invoice={invoices}",
     "POST /v1/prices?currency=usd&unit_amount=900&product={products}",
     "POST /v1/plans?currency=usd&amount=900&interval=month&product={products}",
     "POST /v1/coupons?percent_off=5&applies_to[products][0]={products}",
@@ -87,12 +94,13 @@ KINDS = {
     "charges": "charge",
     "checkout_sessions": "checkout.session item",
     "coupons": "coupon",
-    "customers": "customer",
+    "customers": "customer_balance_transaction customer",
     "devices": "device device_sale",
     "disputes": "dispute",
     "events": "event",
     "files": "file",
-    "payment_intents": "payment_intent",
+    "invoices": "invoice invoice_payment invoiceitem line_item",
+    "payment_intents": "payment_intent invoice_payment",
     "payment_links": "payment_link item",
     "payment_methods": "payment_method mandate",
     "payouts": "payout",
@@ -124,6 +132,7 @@ ALWAYS_NESTED = {
 INCLUDABLE = {
     "charge": ["dispute", "refunds"],
     "checkout.session": ["line_items"],
+    "invoice": ["confirmation_secret", "payments"],
     "payment_link": ["line_items"],
 }
 
@@ -192,6 +201,8 @@ class Shop(Merchant):
         code = v1.promotion_codes.create({"promotion": {"type": "coupon", "coupon": coupon}})
         tax = v1.tax_rates.create({"display_name": "VAT", "percentage": 19, "inclusive": False})
         clock = v1.test_helpers.test_clocks.create({"frozen_time": 1_800_000_000})
+        invoice = v1.invoices.retrieve(subscription.latest_invoice, {"expand": ["payments"]})
+        owing = {"amount": 900, "currency": "usd"}
         device = Device(self.demo.base, self.key)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
@@ -220,6 +231,11 @@ class Shop(Merchant):
             "promotion_codes": code.id,
             "tax_rates": tax.id,
             "test_helpers/test_clocks": clock.id,
+            "invoices": invoice.id,
+            "lines": invoice.lines.data[0].id,
+            "invoice_payments": invoice.payments.data[0].id,
+            "invoiceitems": v1.invoice_items.create({"customer": member, **owing}).id,
+            "own_balance": v1.customers.balance_transactions.create(objects.customer, owing).id,
             "checkout/sessions": session,
             "payment_pages": session,
             "products": objects.product,
@@ -265,6 +281,8 @@ class World:
         # Types of reports are no merchant's.
         ids["reporting/report_types"] = "nothing"
         ids["balance/history"] = ids["balance_transactions"]
+        if collection == "customers":
+            ids["balance_transactions"] = ids["own_balance"]
         if ":part" in path:
             path = path.replace(":part", ids[path.split("/")[-2]])
         if ":id" in path:
@@ -383,7 +401,9 @@ def test_no_credential_of_a_stranger_finds_or_changes_an_object(world: World) ->
 
 def test_a_token_stays_within_its_scope_and_its_mode(world: World) -> None:
     victim, scope = world.victim, "customers:read"
-    allowed = {it for it in world.api if re.match("GET /v1/customers(?!.*(_methods|/:part))", it)}
+    allowed = {
+        it for it in world.api if re.match("GET /v1/customers(?!.*(_methods|ptions/:part))", it)
+    }
     for credential in [
         bearer(victim.new_key("--access", scope)),
         bearer(victim.app.tokens(scope=scope)["access_token"]),

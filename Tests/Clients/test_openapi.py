@@ -333,6 +333,7 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     use_catalog(call)
     use_billing_terms(call)
     use_subscriptions(call)
+    use_invoices(call)
     use_checkout(call)
     use_radar(call)
     use_browser(call)
@@ -418,6 +419,42 @@ def use_subscriptions(call: Caller) -> None:
     older = call("POST /v1/customers/{id}/subscriptions", customer, items=items)["id"]
     for method in ("GET", "POST", "DELETE"):
         call(f"{method} /v1/customers/{{id}}/subscriptions/{{part}}", customer, older)
+
+
+def use_invoices(call: Caller) -> None:
+    customer = call("POST /v1/customers", source="tok_visa")["id"]
+    owing, changes = {"amount": 900, "currency": "usd"}, "/v1/customers/{id}/balance_transactions"
+    change = call(f"POST {changes}", customer, amount=-100, currency="usd")["id"]
+    call(f"GET {changes}", customer)
+    item = call("POST /v1/invoiceitems", customer=customer, **owing)["id"]
+    call("GET /v1/invoiceitems", pending=True)
+    for method in ("GET", "POST"):
+        call(f"{method} {changes}/{{part}}", customer, change)
+    for method in ("GET", "POST", "DELETE"):
+        call(f"{method} /v1/invoiceitems/{{id}}", item)
+    preview = {"customer": customer, "invoice_items": [owing]}
+    call("POST /v1/invoices/create_preview", **preview)
+    call("GET /v1/invoices/upcoming", **preview)
+    call("GET /v1/invoices/upcoming/lines", **preview)
+
+    one = "/v1/invoices/{id}"
+    paid, lost, deleted = (call("POST /v1/invoices", customer=customer)["id"] for _ in range(3))
+    for draft in (paid, lost):
+        call(f"POST {one}/add_lines", draft, lines=[{"amount": 900}, {"amount": 800}])
+    kept, removed = (it["id"] for it in call(f"GET {one}/lines", paid)["data"])
+    call(f"POST {one}/lines/{{part}}", paid, kept, description="Repair")
+    call(f"POST {one}/update_lines", paid, lines=[{"id": kept, "amount": 700}])
+    call(f"POST {one}/remove_lines", paid, lines=[{"id": removed, "behavior": "unassign"}])
+    call(f"POST {one}", paid, custom_fields=[{"name": "Order", "value": "7"}])
+    call(f"POST {one}/pay", paid)
+    for action in ("finalize", "mark_uncollectible", "void"):
+        call(f"POST {one}/{action}", lost)
+    call(f"DELETE {one}", deleted)
+    shown = call(f"GET {one}", paid, expand=["confirmation_secret", "payments"])
+    call("GET /v1/invoice_payments/{id}", shown["payments"]["data"][0]["id"])
+    call("GET /v1/invoices", status="paid")
+    call("GET /v1/invoices/search", query="total>0")
+    call("GET /v1/events", types=["invoice.paid", "invoice_payment.paid", "invoiceitem.created"])
 
 
 def use_charges(call: Caller) -> None:

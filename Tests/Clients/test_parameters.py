@@ -20,7 +20,7 @@ Form = dict[str, str]
 # Routes that the SDK does not have.
 OWN = re.compile(
     r"/v1/(device|elements/|offline_settings|payment_pages/|privacy/|publishable_keys|radar/rules)"
-    r"|/(add_number|billing_settings)$"
+    r"|/(add_number|billing_settings)$|/invoices/upcoming"
     r"|/(contents|retry|roll_secret|source_cancel)$"
 )
 # Declared for programs with older SDKs, or with none.
@@ -80,7 +80,8 @@ class Shop:
         self.kept: dict[str, str] = {}
 
     def send(self, route: str, sent: Form, of: str = "x") -> wire.Answer:
-        method, address = route.replace(":id", of).replace(":part", "x").split()
+        of, _, part = of.partition(" ")
+        method, address = route.replace(":id", of).replace(":part", part or "x").split()
         base, headers = self.merchant.demo.base, {"Authorization": f"Bearer {self.merchant.key}"}
         if route == "POST /v1/files":
             part = '--b\r\nContent-Disposition: form-data; name="{}"\r\n\r\n{}\r\n'
@@ -120,6 +121,13 @@ class Shop:
                 "invoice_settings"
             ]["default_payment_method"],
         }
+        if collection == "invoices":
+            invoice = self.drafted()
+            return f"{invoice['id']} {invoice['lines']['data'][0]['id']}"
+        if verb == "/balance_transactions/:part":
+            customer = self.made("customers")["id"]
+            change = self.send("POST /v1/customers/:id/balance_transactions", SALE, customer)
+            return f"{customer} {change.json['id']}"
         if verb == "/attach":
             return "pm_card_visa"
         return makers.get(collection, lambda: self.made(collection)["id"])()
@@ -129,6 +137,8 @@ class Shop:
         collection = route.split("/v1/")[1].partition("/:id")[0]
         if ":id" not in route:
             return ""
+        if route.endswith("/balance_transactions/:part"):
+            return self.new(route)
         if prefix := UNMADE.get(collection):
             return prefix
         if collection not in self.kept:
@@ -139,6 +149,13 @@ class Shop:
         """The terms of a new recurring price."""
         terms = {"recurring[interval]": "month", "product": self.any("GET /v1/products/:id")}
         return within(group, PRICE | terms)
+
+    def drafted(self) -> Any:
+        """An invoice with one line."""
+        customer = self.made("customers", {"source": "tok_visa"})["id"]
+        self.made("invoiceitems", {"customer": customer})
+        terms = {"customer": customer, "pending_invoice_items_behavior": "include"}
+        return self.made("invoices", terms)
 
     def least(self, route: str) -> Form:
         """The parameters that a route needs, and the groups that ignored members stand in."""
@@ -164,6 +181,17 @@ class Shop:
                 "customer": self.any("GET /v1/customers/:id"),
                 "components[payment_element][enabled]": "true",
             },
+            "customers/:id/balance_transactions": lambda: SALE,
+            "invoiceitems": lambda: SALE | {"customer": self.any("GET /v1/customers/:id")},
+            "invoices": lambda: {"customer": self.any("GET /v1/customers/:id")},
+            "invoices/:id/add_lines": lambda: {"lines[0][amount]": "1000"},
+            "invoices/:id/remove_lines": lambda: form(f"{INVOICE_LINE} lines[0][behavior]=delete"),
+            "invoices/:id/update_lines": lambda: form(INVOICE_LINE),
+            "invoices/create_preview": lambda: (
+                self.monthly("subscription_details[items][0][price_data]")
+                | within("invoice_items[0]", SALE)
+                | {"customer": self.any("GET /v1/customers/:id")}
+            ),
             "payment_intents": lambda: SALE | SHIPPING,
             "payment_intents/:id": lambda: SHIPPING,
             "payment_intents/:id/confirm": lambda: SHIPPING | NEW_CARD,
@@ -212,11 +240,13 @@ class Shop:
 LIST = "GET /v1/radar/value_lists/:id"
 SUBSCRIPTION = "GET /v1/subscriptions/:id"
 STEM = "0a0BBBBBBBBBBBBBB"
+INVOICE_LINE = f"lines[0][id]=il_{STEM}0"
 # Ids of the right form, for objects that take long to come about.
 UNMADE = {
     "balance_transactions": f"txn_{STEM}0",
     "disputes": f"dp_{STEM}0",
     "events": f"evt_{STEM}",
+    "invoice_payments": f"inpay_{STEM}",
     "mandates": f"mandate_{STEM}",
     "payouts": f"po_{STEM}",
     "radar/early_fraud_warnings": f"issfr_{STEM}0",
@@ -248,7 +278,11 @@ def company(route: str, sent: str) -> Form:
         found |= {"after_completion[type]": kind}
     if sent.startswith("line_items[0][price_data][recurring]"):
         found |= {"line_items[0][price_data][recurring][interval]": "month"}
-    if sent.startswith("custom_fields["):
+    if "/invoice" in route and (data := re.match(r".*price_data\]?", sent)):
+        found |= within(data[0], PRICE)
+    if "/invoice" in route and sent.startswith("custom_fields["):
+        found |= {"custom_fields[0][name]": "Order"}
+    elif sent.startswith("custom_fields["):
         kind = next((it for it in ("dropdown", "numeric") if f"[{it}]" in sent), "text")
         field = form(f"key=a label[type]=custom label[custom]=A type={kind}")
         if kind == "dropdown":
@@ -404,14 +438,22 @@ PASSING = {
     "created",
     "current_period_end",
     "current_period_start",
+    "date",
     "due_by",
+    "effective_at",
     "expires_at",
+    "hosted_invoice_url",
     "invoice_prefix",
     "network_transaction_id",
+    "number",
+    "period",
+    "period_end",
+    "period_start",
     "receipt_url",
     "reference",
     "risk_score",
     "start_date",
+    "status_transitions",
     "updated",
     "updated_at",
     "url",

@@ -44,8 +44,10 @@ import Testing
     }
 
     @Test("every default column of an itemized report exists") func columns() {
-        let names = ReportType.allCases.filter(\.isItemized).flatMap(\.defaultColumns)
+        let names = ReportType.allCases.filter { $0.isItemized && $0 != .invoices }
+            .flatMap(\.defaultColumns)
         #expect(names.filter { ReportColumn.named($0) == nil } == [])
+        #expect(ReportType.invoices.defaultColumns.filter { InvoiceColumn.named($0) == nil } == [])
     }
 
     @Test("a client of an older cluster gets no permission that its nodes cannot read")

@@ -116,6 +116,37 @@ import Treasury
         #expect(verdicts(own, object, card) == [.keep, .keep])
     }
 
+    @Test("a subscription keeps its customer and card while both parties exist")
+    func contracts() throws {
+        let customer = Customer(
+            id: CustomerID(stem: id.stem), merchant: Samples.merchant, isLive: false,
+            created: Samples.now, details: Customer.Details())
+        let subscription = Subscription(
+            id: SubscriptionID(stem: Samples.payment(11).stem), owner: customer.header.owner,
+            created: Samples.now, customer: customer.id,
+            currency: try #require(Currency(code: "usd")), mode: .classic, status: .active,
+            startDate: Samples.now, anchor: Samples.now,
+            period: Period(start: Samples.now, end: Samples.now), origin: "")
+        let holder = try #require(AgingObject(key(10, "c"), .record(.customer(customer))))
+        let attached = Samples.method.owned(by: .customer(customer.id))
+        let card = try #require(AgingObject(key(2, "m"), .method(attached)))
+        let contract = try #require(
+            AgingObject(key(170, "s"), .record(.subscription(subscription))))
+        #expect(contract.party == customer.id)
+
+        let all = judge([.payments: 540, .customers: 540])
+        func fates(closed: Timestamp?, customerExists: Bool = true) -> [RetentionJudge.Verdict] {
+            var judged = contract
+            judged.awaitParties(merchantClosed: closed, customerExists: customerExists)
+            return verdicts(all, judged, holder, card)
+        }
+        let later = Samples.now.advanced(byMilliseconds: 2 * CivilDay.milliseconds)
+        #expect(fates(closed: nil) == [.open, .keep, .keep])
+        #expect(fates(closed: later) == [.keep, .keep, .keep])
+        #expect(fates(closed: Samples.now) == [.remove, .remove, .remove])
+        #expect(fates(closed: nil, customerExists: false).first == .remove)
+    }
+
     @Test("a STAN that has passed to a later payment stays in the index")
     func aliases() throws {
         var table = AggregateTable<GatewayAggregate>(cleanCountMax: 64)

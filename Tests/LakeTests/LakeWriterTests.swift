@@ -114,6 +114,25 @@ struct LakeWriterTests {
         #expect(try store.rows() == (Array(0..<count) + [3, 3]).map(charge))
     }
 
+    @Test("a lake keeps the format of older releases until a table of billing has a row")
+    func laterTables() throws {
+        try store.export(upTo: 3)
+        var writer = try store.writer()
+        #expect(writer.state.bytes.first == 1 && !writer.state.has(.invoices))
+        #expect(store.list("invoices/_delta_log") == [])
+        var rows = LakeRows(.invoices)
+        try rows.append(
+            LakeTable.invoices.columns.map { $0.kind == .time ? .time(time(3)) : .null })
+        try writer.commit([rows], position: [3], now: time(3))
+        try store.export(upTo: 20)
+
+        let state = try store.writer().state
+        #expect(state.bytes.first == 2 && state.has(.invoices) && !state.has(.subscriptions))
+        #expect(state.files(of: .invoices).map(\.rowCount) == [1])
+        #expect(store.list("invoices/_delta_log") == ["00000000000000000000.json"])
+        #expect(try store.rows() == (0..<20).map(charge))
+    }
+
     @Test("each row arrives once, wherever a writer is killed or overtaken", arguments: [0, 1, 10])
     func exactlyOnce(othersEnd: UInt8) throws {
         for change in 1... {

@@ -40,7 +40,35 @@ struct RouteTests {
         GET /v1/refunds                                       refunds              read      1
         GET /v1/refunds/:id                                   refunds              read      1
         POST /v1/refunds/:id                                  refunds              refund    1
+        POST /v1/invoices                                     invoices             customers 23
+        GET /v1/invoices                                      invoices             read      23
+        POST /v1/invoices/create_preview                      invoices             read      23
+        GET /v1/invoices/search                               invoices             read      23
+        GET /v1/invoices/upcoming                             invoices             read      23
+        GET /v1/invoices/upcoming/lines                       invoices             read      23
+        GET /v1/invoices/:id                                  invoices             read      23
+        POST /v1/invoices/:id                                 invoices             customers 23
+        DELETE /v1/invoices/:id                               invoices             customers 23
+        POST /v1/invoices/:id/finalize                        invoices             refund    23
+        POST /v1/invoices/:id/pay                             invoices             refund    23
+        POST /v1/invoices/:id/void                            invoices             refund    23
+        POST /v1/invoices/:id/mark_uncollectible              invoices             refund    23
+        GET /v1/invoices/:id/lines                            invoices             read      23
+        POST /v1/invoices/:id/add_lines                       invoices             customers 23
+        POST /v1/invoices/:id/update_lines                    invoices             customers 23
+        POST /v1/invoices/:id/remove_lines                    invoices             customers 23
+        POST /v1/invoices/:id/lines/:part                     invoices             customers 23
+        POST /v1/invoiceitems                                 invoices             customers 23
+        GET /v1/invoiceitems                                  invoices             read      23
+        GET /v1/invoiceitems/:id                              invoices             read      23
+        POST /v1/invoiceitems/:id                             invoices             customers 23
+        DELETE /v1/invoiceitems/:id                           invoices             customers 23
         GET /v1/invoice_payments                              payment_intents      read      1
+        GET /v1/invoice_payments/:id                          payment_intents      read      23
+        POST /v1/customers/:id/balance_transactions           customers            refund    23
+        GET /v1/customers/:id/balance_transactions            customers            read      23
+        GET /v1/customers/:id/balance_transactions/:part      customers            read      23
+        POST /v1/customers/:id/balance_transactions/:part     customers            customers 23
         POST /v1/setup_intents                                setup_intents        develop   1 card
         POST /v1/setup_intents/:id/confirm                    setup_intents        develop   1 card
         POST /v1/setup_intents/:id/cancel                     setup_intents        develop   1
