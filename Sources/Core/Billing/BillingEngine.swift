@@ -1,19 +1,144 @@
 public import Payments
 public import Primitives
 
+// Safety, as far as it is decided here:
+// - A period and its invoice are one decision, and the invoice's id follows from the period.
+// - An invoice gets its one payment in the decision that finalizes it.
+// - No attempt is directed, and no invoice voided or paid otherwise, while an attempt is running.
+// - A customer's balance changes only together with a transaction of that amount.
+// - Only commands are refused. A timer's step takes what fits, and leaves the rest for later.
+
 /// Decides every change of subscriptions, invoices and customers' balances.
 public enum BillingEngine {
+    /// An idempotency key can be used again after a day. So many uses get ids that follow from it,
+    /// and later ones random ids.
+    private static let seedUseCountMax: UInt8 = 3
+
     public static func decide(
         _ input: BillingInput, in context: BillingContext
     ) throws(BillingStop) -> BillingDecision {
-        throw .needs([])
+        for use in 0..<seedUseCountMax where !context.seed.isEmpty {
+            let work = BillingWork(context, seed: context.seed + [use])
+            try apply(input, to: work)
+            if try work.hasFreeIDs() { return try fitted(work.decision(), to: input) }
+        }
+        let work = BillingWork(context, seed: context.entropy)
+        try apply(input, to: work)
+        return try fitted(work.decision(), to: input)
     }
 
+    /// The draft that would follow some changes. Its reason is `upcoming`.
     public static func preview(
         _ question: InvoicePreview, in context: BillingContext
     ) throws(BillingStop) -> Invoice {
-        throw .needs([])
+        let work = BillingWork(context, seed: context.entropy, isPreview: true)
+        return try Preview(work: work, question: question).invoice()
     }
 
-    public static func nextStep(of record: MerchantRecord) -> Timestamp? { nil }
+    /// The time of a subscription's or an invoice's next step, by its customer's clock. Nil while
+    /// it waits for an attempt.
+    public static func nextStep(of record: MerchantRecord) -> Timestamp? {
+        if case .subscription(let one) = record { return Timers.nextStep(of: one) }
+        if case .invoice(let one) = record { return Timers.nextStep(of: one) }
+        return nil
+    }
+
+    private static func apply(_ input: BillingInput, to work: BillingWork) throws(BillingStop) {
+        let (collecting, restored) = (Collecting(work: work), RestoredInvoice(work: work))
+        switch input {
+        case .command(let command):
+            try run(command, in: work)
+            try PendingItems(work: work).checkCount()
+            if case .advancing? = work.clock?.status {
+                throw .invalid("Test clock advancement underway - cannot perform modifications.")
+            }
+        case .due(let id, let until) where id.kind == .subscription:
+            guard let found: Subscription = try work.record(id.stem) else { return }
+            try work.open(found.customer, alongWith: Renewal(work: work).needs(of: found))
+            // A restore may have carried an ended subscription with a timer or a place in a list.
+            work.put(found)
+            try Renewal(work: work).step(found, until: until)
+        case .due(let id, let until):
+            guard id.kind == .invoice, let found = try open(InvoiceID(stem: id.stem), in: work)
+            else { return }
+            try collecting.step(found, until: until)
+        case .payment(let id, let progress):
+            guard var invoice = try open(id, in: work) else { return }
+            try collecting.follow(&invoice, progress)
+            work.put(invoice)
+        case .attemptRefused(let id):
+            guard var invoice = try open(id, in: work) else { return }
+            try collecting.refuse(&invoice)
+            work.put(invoice)
+        case .hold(let id):
+            guard var invoice = try open(id, in: work) else { return }
+            try restored.hold(&invoice)
+            work.put(invoice)
+        case .adopt(let id, let payment, let amount):
+            guard var invoice = try open(id, in: work) else { return }
+            try restored.adopt(payment, of: amount, for: &invoice)
+            work.put(invoice)
+        case .customer(let customer, let update):
+            try CustomerCommands(work: work).store(customer, update)
+        case .customerDeleted(let id): try CustomerCommands(work: work).delete(id)
+        }
+    }
+
+    private static func open(_ id: InvoiceID, in work: BillingWork) throws(BillingStop) -> Invoice?
+    {
+        guard let invoice = try work.invoice(id) else { return nil }
+        try work.open(invoice.customer, alongWith: invoice.neighbors)
+        return invoice
+    }
+
+    private static func run(_ command: BillingCommand, in work: BillingWork) throws(BillingStop) {
+        let (change, customers) = (SubscriptionChange(work: work), CustomerCommands(work: work))
+        let (invoices, items) = (InvoiceCommands(work: work), ItemCommands(work: work))
+        switch command {
+        case .createSubscription(let new):
+            try work.openExisting(new.customer)
+            try SubscriptionStart(work: work).run(new)
+        case .updateSubscription(let id, let update): try change.update(change.open(id), update)
+        case .cancelSubscription(let id, let end):
+            try SubscriptionEnding(work: work).cancel(change.open(id), end)
+        case .resumeSubscription(let id, let update): try change.resume(change.open(id), update)
+        case .createInvoice(let new): try invoices.create(new)
+        case .updateInvoice(let id, let update): try invoices.update(id, update)
+        case .deleteInvoice(let id): try invoices.delete(id)
+        case .finalizeInvoice(let id, let isOn): try invoices.finalize(id, autoAdvance: isOn)
+        case .payInvoice(let id, let attempt): try invoices.pay(id, attempt)
+        case .payOutOfBand(let id): try invoices.pay(id, nil)
+        case .voidInvoice(let id): try invoices.void(id)
+        case .markUncollectible(let id): try invoices.markUncollectible(id)
+        case .createItem(let new): try items.create(new)
+        case .updateItem(let id, let update): try items.update(id, update)
+        case .deleteItem(let id): try items.delete(id)
+        case .changeLines(let id, let changes, let metadata):
+            try items.changeLines(of: id, changes, metadata)
+        case .adjustBalance(let id, let amount, let description, let metadata):
+            try customers.adjustBalance(of: id, by: amount, description, metadata)
+        case .updateTransaction(let customer, let id, let description, let metadata):
+            try customers.update(id, of: customer, description, metadata)
+        }
+    }
+
+    /// Keeps a decision within one entry. Only records near all their bounds at once exceed it: a
+    /// command is then refused, and any other step loses its last events before it gets stuck.
+    private static func fitted(
+        _ whole: BillingDecision, to input: BillingInput
+    ) throws(BillingStop) -> BillingDecision {
+        var decision = whole
+        var excess = decision.facts.reduce(-BillingBounds.decisionByteCountMax) {
+            $0 + $1.byteCount
+        }
+        if excess > 0, case .command = input {
+            throw .invalid(
+                "This request changes too much at once. Use less metadata or fewer items.")
+        }
+        for place in decision.facts.indices.reversed() where excess > 0 {
+            guard case .tell = decision.facts[place] else { continue }
+            excess -= decision.facts.remove(at: place).byteCount
+        }
+        return decision
+    }
 }

@@ -39,8 +39,8 @@ public struct BillingIDs: Sendable {
     }
 
     /// Thirty-two letters and digits: 190 bits.
-    func secret(of invoice: InvoiceID, entropy: [UInt8]) -> String {
-        String(decoding: characters("secret", entropy + invoice.encoded), as: UTF8.self)
+    func secret(of stem: IdentifierStem, entropy: [UInt8]) -> String {
+        String(decoding: characters("secret", entropy + stem.encoded), as: UTF8.self)
     }
 
     /// The beginning of invoice numbers for a merchant who has chosen none.

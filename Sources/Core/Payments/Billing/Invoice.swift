@@ -104,7 +104,7 @@ public struct Invoice: Hashable, Sendable {
     public let created: Timestamp
     public let customer: CustomerID
     public let currency: Currency
-    public let reason: Reason
+    public var reason: Reason
     public var period: Period
     /// Scheme and authority of its page.
     public var origin: String

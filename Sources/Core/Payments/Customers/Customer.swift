@@ -42,6 +42,13 @@ public struct Customer: Hashable, Sendable {
         return copy
     }
 
+    /// The same version with other details, before it is stored.
+    public func amending(_ details: Details) -> Customer {
+        var changed = self
+        changed.details = details
+        return changed
+    }
+
     /// The next version, with other details.
     public func with(_ details: Details?) -> Customer {
         var changed = self

@@ -1,0 +1,95 @@
+import Payments
+import Primitives
+
+/// The commands about a customer's own billing facts, and its deletion.
+struct CustomerCommands {
+    let work: BillingWork
+
+    func store(_ customer: Customer, _ update: CustomerBillingUpdate) throws(BillingStop) {
+        try work.open(customer)
+        guard !work.isCustomerGone else { throw .noSuch("customer", customer.id) }
+        work.shown = RecordID(.customer, customer.id.stem)
+        if let id = update.testClock, customer.version == 1 { try join(id) }
+        work.billing.taxExemption = update.taxExemption ?? work.billing.taxExemption
+        work.billing.footer = update.footer.applied(to: work.billing.footer)
+        work.billing.customFields = update.customFields ?? work.billing.customFields
+        if let balance = update.balance, balance != work.billing.balance {
+            let currency = work.billing.currency ?? CustomerBalance.defaultCurrency
+            try BillingBounds.check(amount: balance, in: currency, param: "balance")
+            _ = try CustomerBalance(work: work).adjust(
+                by: Money(minorUnits: balance - work.billing.balance, currency: currency),
+                customer.version == 1 ? .initial : .adjustment, param: "balance")
+        }
+        if case .set(let source) = update.discount {
+            work.billing.discount = try Discounts(work: work).resolve(
+                source.map { [$0] } ?? [], keeping: work.billing.discount.map { [$0] } ?? [],
+                for: Discounts.Holder(currency: work.billing.currency)
+            ).first
+        }
+    }
+
+    private func join(_ id: TestClockID) throws(BillingStop) {
+        guard var clock: TestClock = try work.record(id.stem), !clock.header.isDeleted else {
+            throw .noSuch("test clock", id, param: "test_clock")
+        }
+        guard clock.customers.count < TestClock.customerCountMax else {
+            throw .invalid(
+                "A test clock can have up to \(TestClock.customerCountMax) customers.",
+                param: "test_clock")
+        }
+        clock.customers.append(work.customerID)
+        work.put(.testClock(clock))
+        work.follow(clock)
+        work.billing.testClock = id
+    }
+
+    func adjustBalance(
+        of id: CustomerID, by amount: Money, _ description: String?, _ metadata: Metadata
+    ) throws(BillingStop) {
+        try work.openExisting(id, param: nil)
+        var transaction = try CustomerBalance(work: work).adjust(
+            by: amount, .adjustment, param: "amount")
+        (transaction.description, transaction.metadata) = (description, metadata)
+        show(transaction)
+    }
+
+    func update(
+        _ id: CustomerTransactionID, of customer: CustomerID, _ description: FieldUpdate<String>,
+        _ metadata: MetadataUpdate
+    ) throws(BillingStop) {
+        try work.openExisting(customer, param: nil)
+        guard var transaction: CustomerTransaction = try work.record(id.stem),
+            transaction.customer == customer
+        else { throw .noSuch("customer balance transaction", id) }
+        transaction.description = description.applied(to: transaction.description)
+        transaction.metadata = try metadata.checked(on: transaction.metadata)
+        show(transaction)
+    }
+
+    private func show(_ transaction: CustomerTransaction) {
+        work.put(.customerTransaction(transaction))
+        work.shown = RecordID(.customerTransaction, transaction.id.stem)
+    }
+
+    /// Ends as much as fits the entry. Anything else ends at its own next step, unbilled.
+    func delete(_ id: CustomerID) throws(BillingStop) {
+        try work.open(id)
+        let billing = work.billing
+        work.forgetCustomer()
+        let subscriptions: [Subscription] = try work.all(billing.subscriptions.map(\.stem))
+        try work.load(
+            (subscriptions.flatMap(\.invoices) + billing.invoices).map { .record($0.row) })
+        var room = BillingBounds.decisionByteCountMax
+        for subscription in subscriptions {
+            let invoices: [Invoice] = try work.all(subscription.invoices.map(\.stem))
+            room -= invoices.reduce(subscription.encoded.count) { $0 + $1.encoded.count }
+            guard room >= 0 else { return }
+            try SubscriptionEnding(work: work).end(subscription, at: work.now)
+        }
+        for invoice: Invoice in try work.all(billing.invoices.map(\.stem)) {
+            room -= invoice.encoded.count
+            guard room >= 0 else { return }
+            try Collecting(work: work).stop(invoice)
+        }
+    }
+}

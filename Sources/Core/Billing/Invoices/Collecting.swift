@@ -1,0 +1,191 @@
+import Payments
+import Primitives
+
+//   finalizes ─▶ scheduled ─▶ running ─┬─ succeeded ─▶ none (paid)
+//                   ▲           ▲      └─ failed ─┬─▶ scheduled, while retries are left
+//                   │       requested             ├─▶ held, if it was before
+//                   └─────────────────────────────┴─▶ none, and the last resort
+//
+// Only `scheduled` and `requested` give an attempt, and only an outcome leaves `running`.
+
+/// Takes an invoice through its attempts, and follows its payment.
+struct Collecting {
+    let work: BillingWork
+
+    /// The invoice's timer.
+    func step(_ found: Invoice, until: Timestamp?) throws(BillingStop) {
+        var invoice = found
+        let subscription = try work.subscription(invoice.subscription)
+        // The customer lists the invoices that outlast their subscription. One that it does not
+        // list was restored from before the cancellation.
+        let isOrphan =
+            subscription?.status.ended != nil && !work.billing.invoices.contains(invoice.id)
+        let isDue = invoice.due.map { $0 <= work.context.now } ?? true
+        let payment = work.ids.payment(of: invoice.id)
+        switch invoice.collection {
+        case .none, .held: break
+        case .running:
+            if isDue {
+                work.outcome.directive = .followPayment(invoice.payment ?? payment, of: invoice.id)
+            }
+        case .closing:
+            if isDue { work.outcome.directive = .cancelPayment(payment, of: invoice.id) }
+        case .finalizes(let time):
+            guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
+            guard work.reaches(time, until: until) else { return }
+            if let pause = subscription?.collectionPause, invoice.reason != .manual {
+                try Finalizing(work: work).finalize(&invoice, under: pause)
+            } else {
+                try Finalizing(work: work).finalize(&invoice)
+                schedule(&invoice, at: work.now)
+            }
+        case .scheduled(let time):
+            guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
+            guard work.reaches(time, until: until) else { return }
+            try attempt(&invoice, of: subscription, requested: nil)
+        case .requested(let request):
+            guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
+            try attempt(&invoice, of: subscription, requested: request)
+        }
+        work.put(invoice)
+    }
+
+    /// Plans the first attempt of an invoice that has just been finalized.
+    func schedule(_ invoice: inout Invoice, at time: Timestamp) {
+        guard invoice.status == .open else { return }
+        let isHeld = invoice.interrupted == .held
+        invoice.collection = isHeld ? .held : invoice.autoAdvance ? .scheduled(at: time) : .none
+        invoice.interrupted = .none
+    }
+
+    /// Lets the invoice wait for the merchant or the payer. A running attempt goes to its end.
+    func stop(_ found: Invoice) throws(BillingStop) {
+        var invoice = found
+        invoice.autoAdvance = false
+        if invoice.interrupted != .held { invoice.interrupted = .none }
+        switch invoice.collection {
+        case .none, .closing, .held: break
+        case .finalizes, .scheduled: invoice.collection = .none
+        case .running(let isAutomatic, _):
+            invoice.collection = .running(isAutomatic: isAutomatic, nextAttempt: nil)
+        case .requested:
+            (invoice.collection, invoice.interrupted) = (invoice.interrupted, .none)
+            if invoice.tentative != nil { try TentativeInvoice(work: work).undo(&invoice) }
+        }
+        work.put(invoice)
+    }
+
+    private func attempt(
+        _ invoice: inout Invoice, of subscription: Subscription?, requested: InvoiceAttempt?
+    ) throws(BillingStop) {
+        let catalog = Catalog(work: work)
+        let method =
+            if let named = requested?.method {
+                try catalog.attached([named])
+            } else {
+                try catalog.method(preferring: [invoice.defaultMethod, subscription?.defaultMethod])
+            }
+        guard let method, let payment = invoice.payment,
+            requested != nil || method != invoice.refusedMethod
+        else { return try refuse(&invoice) }
+        work.outcome.directive = .attempt(
+            AttemptPlan(
+                invoice: invoice.id, payment: payment, method: method,
+                isOffSession: requested?.isOffSession ?? true, isAutomatic: requested == nil))
+    }
+
+    /// Counts the attempt that is due as failed, though it was never made.
+    func refuse(_ invoice: inout Invoice) throws(BillingStop) {
+        switch invoice.collection {
+        case .none, .finalizes, .running, .closing, .held: return
+        case .scheduled, .requested:
+            // A challenge of an earlier attempt stays open.
+            let wait = invoice.waitsFor
+            begin(&invoice, isDirected: true)
+            try Dunning(work: work).fail(&invoice, .declined)
+            if invoice.takesMoney { invoice.waitsFor = wait }
+        }
+    }
+
+    /// Follows the newest state of the invoice's payment. The caller stores the invoice.
+    func follow(_ invoice: inout Invoice, _ progress: CollectionProgress) throws(BillingStop) {
+        guard invoice.takesMoney else { return followClosed(&invoice, progress) }
+        let isNew = progress.version > invoice.followedVersion
+        guard progress.version >= invoice.followedVersion || progress.state == .canceled else {
+            return
+        }
+        invoice.followedVersion = max(invoice.followedVersion, progress.version)
+        invoice.chargeNumber = progress.chargeNumber ?? invoice.chargeNumber
+        let (dunning, isDirected) = (Dunning(work: work), progress.isDirected && isNew)
+        if isDirected { begin(&invoice, isDirected: true) }
+        let wasChallenged = invoice.waitsFor == .payer && !isDirected
+        switch progress.state {
+        case .pending:
+            begin(&invoice, isDirected: false)
+            invoice.waitsFor = nil
+        case .debiting:
+            begin(&invoice, isDirected: false)
+            guard invoice.waitsFor != .bank else { return }
+            invoice.waitsFor = .bank
+            try TentativeInvoice(work: work).confirm(&invoice)
+            try Standing(work: work).recover(by: invoice, saving: progress.method)
+        case .challenged(let isPending):
+            guard isPending || !wasChallenged || invoice.isRunning else { return }
+            guard isNew || invoice.isRunning else { return }
+            begin(&invoice, isDirected: false)
+            try dunning.challenge(
+                &invoice, of: progress.method, isPending: isPending, isTold: wasChallenged)
+        case .failed(let isFinal, let needsAuthentication):
+            if invoice.isRunning {
+                if isFinal { invoice.refusedMethod = progress.method }
+                try dunning.fail(
+                    &invoice,
+                    progress.isInterrupted
+                        ? .interrupted : needsAuthentication ? .unauthenticated : .declined)
+            } else if wasChallenged, isNew {
+                dunning.abandonChallenge(&invoice)
+            }
+        case .untried, .canceled:
+            if invoice.isRunning { try dunning.fail(&invoice, .declined) }
+        case .succeeded(let amount):
+            if case .running(true, _) = invoice.collection { invoice.attemptCount += 1 }
+            try TentativeInvoice(work: work).confirm(&invoice)
+            try Settling(work: work).pay(&invoice, amount: amount)
+            try Standing(work: work).recover(by: invoice, saving: progress.method)
+        }
+    }
+
+    private func followClosed(_ invoice: inout Invoice, _ progress: CollectionProgress) {
+        guard invoice.finalization != nil else { return }
+        let isPaidByPayment = if case .paid(_, false) = invoice.status { true } else { false }
+        if case .succeeded(let amount) = progress.state, !isPaidByPayment {
+            Settling(work: work).credit(amount, for: &invoice)
+            invoice.collection = .none
+        } else if progress.state == .canceled {
+            invoice.collection = .none
+        } else if invoice.collection == .closing, invoice.due ?? work.now <= work.context.now,
+            progress.state == .pending || progress.state == .debiting
+        {
+            invoice.due = work.context.now.adding(seconds: 600)
+        }
+    }
+
+    /// An attempt that is not the directive's leaves the schedule as it is.
+    private func begin(_ invoice: inout Invoice, isDirected: Bool) {
+        var isAutomatic = false
+        switch invoice.collection {
+        case .running, .finalizes, .closing: return
+        case .requested: break
+        case .scheduled where isDirected: (isAutomatic, invoice.interrupted) = (true, .none)
+        case .scheduled, .none, .held: invoice.interrupted = invoice.collection
+        }
+        let next: Timestamp? =
+            if case .scheduled(let time) = invoice.interrupted { time } else { nil }
+        invoice.collection = .running(isAutomatic: isAutomatic, nextAttempt: next)
+        (invoice.isAttempted, invoice.waitsFor) = (true, nil)
+    }
+}
+
+extension Invoice {
+    var isRunning: Bool { if case .running = collection { true } else { false } }
+}

@@ -1,0 +1,88 @@
+import Payments
+import Primitives
+
+/// Makes drafts, and fills them with lines.
+struct Drafting {
+    let work: BillingWork
+
+    /// An empty draft, which is not stored yet.
+    func begin(
+        _ id: InvoiceID, _ reason: Invoice.Reason, in currency: Currency, period: Period,
+        origin: String, of subscription: Subscription?
+    ) throws(BillingStop) -> Invoice {
+        var invoice = Invoice(
+            id: id, owner: work.owner, created: work.newCreated(), customer: work.customerID,
+            currency: currency, reason: reason, period: period, origin: origin)
+        invoice.subscription = subscription?.id
+        invoice.subscriptionMetadata = subscription?.metadata ?? []
+        invoice.taxRates = subscription?.taxRates ?? []
+        invoice.testClock = work.billing.testClock
+        let settings = try work.settings()
+        invoice.footer = work.billing.footer ?? settings.footer
+        invoice.customFields = work.billing.customFields
+        refresh(&invoice)
+        work.tell(.invoiceCreated, id.row)
+        return invoice
+    }
+
+    /// Takes the customer's present facts, and computes discounts and taxes again.
+    func refresh(_ invoice: inout Invoice) {
+        if let details = work.customer?.details, !invoice.isErased {
+            (invoice.recipient, invoice.shipping) = (details.contact, details.shipping)
+            invoice.taxExemption = work.billing.taxExemption
+            invoice.draftBalance = CustomerBalance(work: work).amount(in: invoice.currency)
+        }
+        LineTotals.compute(&invoice)
+    }
+
+    func add(_ item: InvoiceItem, to invoice: inout Invoice) {
+        PendingItems(work: work).move(item, to: .invoiced(invoice.id))
+        add(item.billed, of: item.subscription, item: item.id, to: &invoice)
+    }
+
+    func add(
+        _ billed: BilledAmount, of subscription: SubscriptionID?, item: InvoiceItemID? = nil,
+        to invoice: inout Invoice
+    ) {
+        var line = InvoiceLine(number: invoice.nextLineNumber, billed: billed)
+        (line.item, line.subscription) = (item, subscription)
+        invoice.lines.append(line)
+        invoice.nextLineNumber += 1
+    }
+
+    /// Takes the pending items that fit beside the lines that are still to come. The others wait
+    /// for the next invoice.
+    func takePending(
+        into invoice: inout Invoice, leavingRoomFor later: [BilledAmount] = []
+    ) throws(BillingStop) {
+        guard !work.billing.pendingItems.isEmpty else { return }
+        var items = try PendingItems(work: work).waiting(
+            for: invoice.subscription, in: invoice.currency)
+        if invoice.reason == .manual, let own = invoice.subscription {
+            items.removeAll { $0.subscription != own }
+        }
+        let (discountCount, rateCount) = (invoice.discounts.count, invoice.taxRates.count)
+        func byteCount(_ billed: BilledAmount) -> Int {
+            // A line's ids, a share of a discount and a tax each have fewer bytes than this.
+            billed.encoded.count + 44 * (1 + discountCount + max(rateCount, billed.taxRates.count))
+        }
+        var room = later.reduce(BillingBounds.invoiceByteCountMax - invoice.encoded.count) {
+            $0 - byteCount($1)
+        }
+        for item in items where invoice.lines.count + later.count < InvoiceLine.countMax {
+            let count = byteCount(item.billed)
+            guard count <= room else { continue }
+            room -= count
+            add(item, to: &invoice)
+        }
+    }
+
+    /// Refuses a draft that a command has made too large.
+    static func check(_ invoice: Invoice) throws(BillingStop) {
+        guard invoice.lines.count <= InvoiceLine.countMax else {
+            throw .invalid("An invoice can have up to \(InvoiceLine.countMax) lines.")
+        }
+        try BillingBounds.check(amount: invoice.total, in: invoice.currency, param: nil)
+        try BillingBounds.check(invoice, "invoice", byteCountMax: BillingBounds.invoiceByteCountMax)
+    }
+}

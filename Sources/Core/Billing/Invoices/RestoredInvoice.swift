@@ -1,0 +1,38 @@
+import Payments
+import Primitives
+
+/// Reconciles an invoice with what the original of a restored cluster did after the restored
+/// moment. The caller stores the invoice.
+struct RestoredInvoice {
+    let work: BillingWork
+
+    func hold(_ invoice: inout Invoice) throws(BillingStop) {
+        guard invoice.status == .draft || invoice.status == .open else { return }
+        if invoice.status == .draft || invoice.isRunning {
+            invoice.interrupted = .held
+        } else {
+            (invoice.collection, invoice.interrupted) = (.held, .none)
+            // The merchant has to see an invoice that its customer may have paid.
+            try TentativeInvoice(work: work).confirm(&invoice)
+        }
+    }
+
+    func adopt(
+        _ payment: PaymentID, of amount: Int64, for invoice: inout Invoice
+    ) throws(BillingStop) {
+        let settling = Settling(work: work)
+        if invoice.status == .draft, amount > 0 {
+            try Finalizing(work: work).finalize(&invoice, paidBy: (payment, amount))
+        }
+        let own = invoice.payment
+        if case .paid(_, false) = invoice.status, own == payment { return }
+        // An attempt of its own payment that is running may bring the money once more.
+        guard invoice.takesMoney, own == payment || !invoice.isRunning else {
+            return settling.credit(amount, for: &invoice)
+        }
+        invoice.finalization?.payment = payment
+        try TentativeInvoice(work: work).confirm(&invoice)
+        try settling.pay(&invoice, amount: amount)
+        if own != payment { invoice.collection = .closing }
+    }
+}

@@ -1,0 +1,69 @@
+import Payments
+import Primitives
+
+/// Ends an open invoice: pays it, voids it, or writes it off. The caller stores the invoice.
+struct Settling {
+    let work: BillingWork
+
+    func pay(_ invoice: inout Invoice, amount: Int64) throws(BillingStop) {
+        invoice.status = .paid(at: work.now, isOutOfBand: false)
+        (invoice.amountPaid, invoice.isAttempted) = (amount, true)
+        close(&invoice, cancelsPayment: false)
+        work.tell(.invoicePaid, invoice.id.row)
+        work.tell(.invoicePaymentSucceeded, invoice.id.row)
+        if amount > 0 {
+            work.tell(.invoicePaymentPaid, invoice.id.row)
+            (work.billing.hasPaid, invoice.attemptCount) = (true, max(1, invoice.attemptCount))
+        }
+        // Only a payment that a restore has adopted can have another amount.
+        let surplus = amount - invoice.amountDue
+        invoice.amountOverpaid += max(0, surplus)
+        CustomerBalance(work: work).carry(-surplus, from: invoice, as: .adjustment)
+        work.billing.isDelinquent = false
+        try Standing(work: work).recover(by: invoice)
+    }
+
+    func payOutOfBand(_ invoice: inout Invoice) throws(BillingStop) {
+        invoice.status = .paid(at: work.now, isOutOfBand: true)
+        invoice.amountPaid = invoice.amountDue
+        close(&invoice, cancelsPayment: true)
+        work.tell(.invoicePaid, invoice.id.row)
+        (work.billing.hasPaid, work.billing.isDelinquent) = (true, false)
+        try Standing(work: work).recover(by: invoice)
+    }
+
+    /// Its payment stays open, as it can still be paid.
+    func writeOff(_ invoice: inout Invoice) throws(BillingStop) {
+        (invoice.status, invoice.markedUncollectible) = (.uncollectible(at: work.now), work.now)
+        close(&invoice, cancelsPayment: false)
+        work.tell(.invoiceUncollectible, invoice.id.row)
+        work.billing.isDelinquent = false
+        try Standing(work: work).recover(by: invoice)
+    }
+
+    func void(_ invoice: inout Invoice) throws(BillingStop) {
+        withdraw(&invoice, as: .void(at: work.now))
+        work.tell(.invoiceVoided, invoice.id.row)
+        try Standing(work: work).recover(by: invoice)
+    }
+
+    /// Gives back the balance that the invoice has taken, and has its payment canceled.
+    func withdraw(_ invoice: inout Invoice, as status: Invoice.Status) {
+        invoice.status = status
+        close(&invoice, cancelsPayment: true)
+        CustomerBalance(work: work).carry(
+            invoice.amountDue - invoice.total, from: invoice, as: .unappliedFromInvoice)
+    }
+
+    /// Gives the customer money that has arrived for an invoice that takes none.
+    func credit(_ amount: Int64, for invoice: inout Invoice) {
+        guard invoice.amountOverpaid == 0 else { return }
+        invoice.amountOverpaid = amount
+        CustomerBalance(work: work).carry(-amount, from: invoice, as: .invoiceOverpaid)
+    }
+
+    private func close(_ invoice: inout Invoice, cancelsPayment: Bool) {
+        invoice.collection = cancelsPayment && invoice.payment != nil ? .closing : .none
+        (invoice.autoAdvance, invoice.interrupted, invoice.waitsFor) = (false, .none, nil)
+    }
+}

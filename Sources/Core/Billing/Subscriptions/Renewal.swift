@@ -1,0 +1,103 @@
+import Payments
+import Primitives
+
+/// The steps that a subscription takes by itself: its next period, the end of its trial, its
+/// expiry and its planned cancellation. None of them is ever refused.
+struct Renewal {
+    let work: BillingWork
+
+    /// The rows that a renewal needs beside the customer, so that one round loads them.
+    func needs(of subscription: Subscription) -> [BillingNeed] {
+        let next = work.ids.renewal(of: subscription.id, at: subscription.period.end)
+        return subscription.products + [.settings]
+            + (subscription.invoices + [next]).map { .record($0.row) }
+    }
+
+    /// Takes the earliest step, if its time has come.
+    /// - Returns: false if there was none.
+    @discardableResult
+    func step(_ found: Subscription, until: Timestamp?) throws(BillingStop) -> Bool {
+        var subscription = found
+        let ending = SubscriptionEnding(work: work)
+        guard subscription.status.ended == nil else { return false }
+        guard !work.isCustomerGone else {
+            try ending.end(subscription, at: work.now)
+            return true
+        }
+        subscription.isWaiting = try Timers(work: work).isHeldBack(subscription) && !work.isPreview
+        work.put(subscription)
+        guard let time = Timers.nextStep(of: subscription), work.reaches(time, until: until) else {
+            return false
+        }
+        if case .incomplete = subscription.status {
+            try ending.expire(subscription, at: time)
+        } else if let planned = subscription.cancellation, planned.at <= time {
+            try ending.endAsPlanned(subscription, at: max(planned.at, planned.requested))
+        } else {
+            let hasCome = { (end: Timestamp?) in end.map { $0 <= time } ?? false }
+            subscription.discounts.removeAll { hasCome($0.end) }
+            if hasCome(work.billing.discount?.end) { work.billing.discount = nil }
+            if hasCome(subscription.collectionPause?.resumes) { subscription.collectionPause = nil }
+            if subscription.warning == time { Timers(work: work).warn(&subscription) }
+            work.put(subscription)
+            if subscription.period.end <= time { try renew(subscription) }
+        }
+        return true
+    }
+
+    /// The subscription after the steps that are overdue, up to its next invoice.
+    func catchUp(_ found: Subscription) throws(BillingStop) -> Subscription {
+        var subscription = found
+        while subscription.latestInvoice == found.latestInvoice,
+            work.isCustomerGone
+                || Timers.nextStep(of: subscription).map({ $0 <= work.now }) == true,
+            try step(subscription, until: nil)
+        {
+            subscription = try work.subscription(found.id) ?? subscription
+        }
+        return subscription
+    }
+
+    private func renew(_ found: Subscription) throws(BillingStop) {
+        var subscription = found
+        if subscription.isInTrial, let ending = try ending(of: subscription) {
+            return try endTrial(of: subscription, by: ending)
+        }
+        if subscription.status == .trialing { subscription.status = .active }
+        let (last, start) = (subscription.period, subscription.period.end)
+        let end = subscription.schedule.cycle(containing: start).end
+        subscription.period = Period(
+            start: start, end: min(end, subscription.cancellation?.at ?? end))
+        let id = work.ids.renewal(of: subscription.id, at: start)
+        let amounts = try Proration(work: work).period(of: &subscription)
+        guard try work.invoice(id) == nil else {
+            // A restore has brought the invoice without the subscription's newest version.
+            subscription.latestInvoice = id
+            return work.put(subscription)
+        }
+        let billing = SubscriptionInvoice(work: work)
+        work.renewal = id
+        defer { work.renewal = nil }
+        guard let draft = try billing.draft(id, .cycle, of: &subscription, amounts, period: last),
+            subscription.status != .unpaid, subscription.collectionPause?.behavior != .keepAsDraft
+        else { return }
+        billing.schedule(draft, after: start)
+    }
+
+    /// Nil if the end of its trial is billed.
+    func ending(of subscription: Subscription) throws(BillingStop) -> Subscription.TrialEnding? {
+        guard subscription.trialEnding != .createInvoice,
+            try Catalog(work: work).method(preferring: [subscription.defaultMethod]) == nil
+        else { return nil }
+        return subscription.trialEnding
+    }
+
+    func endTrial(of found: Subscription, by ending: Subscription.TrialEnding) throws(BillingStop) {
+        var subscription = found
+        subscription.period = subscription.trial ?? subscription.period
+        subscription.status = .paused
+        work.put(subscription)
+        guard ending == .cancel else { return }
+        try SubscriptionEnding(work: work).end(subscription, at: subscription.period.end)
+    }
+}

@@ -1,0 +1,68 @@
+import Payments
+import Primitives
+
+/// Lets a subscription's status follow its invoices. One-off invoices have no effect on it.
+///
+///     | invoice                        | subscription        | becomes                      |
+///     |--------------------------------|---------------------|------------------------------|
+///     | first is paid or debited       | incomplete          | active, or trialing          |
+///     | first is voided                | incomplete          | incomplete_expired           |
+///     | any fails, the latest unpaid   | active, trialing    | past_due                     |
+///     | its last retry fails           | past_due            | by the merchant's last resort |
+///     | latest is settled or debited   | past_due            | active                       |
+///     | latest is paid or debited      | unpaid              | active                       |
+struct Standing {
+    let work: BillingWork
+
+    /// - Parameter method: the one that has paid.
+    func recover(by invoice: Invoice, saving method: PaymentMethodID? = nil) throws(BillingStop) {
+        guard var subscription = try subscription(of: invoice) else { return }
+        if subscription.savesDefaultMethod, let method { subscription.defaultMethod = method }
+        if subscription.latestInvoice == invoice.id {
+            switch subscription.status {
+            case .incomplete where invoice.voidedAt != nil:
+                subscription.status = .incompleteExpired(at: work.now)
+            case .incomplete, .pastDue: subscription.status = subscription.goodStanding
+            case .unpaid:
+                if invoice.paidAt != nil || invoice.waitsFor == .bank {
+                    subscription.status = subscription.goodStanding
+                }
+            case .trialing, .active, .paused, .canceled, .incompleteExpired: break
+            }
+        }
+        work.put(subscription)
+    }
+
+    func fallBehind(on invoice: Invoice, isLastAttempt: Bool) throws(BillingStop) {
+        guard var subscription = try subscription(of: invoice), invoice.status == .open,
+            [.active, .trialing, .pastDue].contains(subscription.status)
+        else { return }
+        if subscription.latestInvoice != invoice.id,
+            try work.invoice(subscription.latestInvoice)?.paidAt != nil
+        {
+            return
+        }
+        subscription.status = .pastDue
+        let ending = SubscriptionEnding(work: work)
+        switch isLastAttempt ? try work.settings().lastResort : .leavePastDue {
+        case .leavePastDue: work.put(subscription)
+        case .cancel: try ending.end(subscription, at: work.now, reason: "payment_failed")
+        case .markUnpaid:
+            subscription.status = .unpaid
+            work.put(subscription)
+            try ending.stopInvoices(of: subscription)
+        }
+    }
+
+    private func subscription(of invoice: Invoice) throws(BillingStop) -> Subscription? {
+        guard invoice.reason != .manual, let found = try work.subscription(invoice.subscription),
+            found.status.ended == nil
+        else { return nil }
+        return found
+    }
+}
+
+extension Subscription {
+    /// Its status while it owes nothing.
+    var goodStanding: Status { isInTrial ? .trialing : .active }
+}

@@ -1,0 +1,109 @@
+import Payments
+import Primitives
+
+/// Ends a subscription, and the collection of its invoices.
+struct SubscriptionEnding {
+    let work: BillingWork
+
+    /// The merchant's cancellation.
+    /// - Returns: the final invoice.
+    @discardableResult
+    func cancel(_ found: Subscription, _ request: SubscriptionEnd) throws(BillingStop) -> InvoiceID?
+    {
+        var subscription = found
+        guard subscription.status.ended == nil else { throw .noSuch("subscription", found.id) }
+        subscription.cancellation = nil
+        subscription.cancellationDetails.feedback =
+            request.feedback ?? found.cancellationDetails.feedback
+        subscription.cancellationDetails.comment =
+            request.comment ?? found.cancellationDetails.comment
+        subscription.cancellationDetails.reason = "cancellation_requested"
+        if case .incomplete = subscription.status {
+            // Nothing was paid, so nothing is credited.
+            let isPending = try work.invoice(subscription.latestInvoice)?.isRunning == true
+            try isPending ? end(subscription, at: work.now) : expire(subscription, at: work.now)
+            return nil
+        }
+        let pending = PendingItems(work: work)
+        var amounts: [BilledAmount] = []
+        if request.prorates {
+            let unused = Period(start: max(work.now, found.period.start), end: found.period.end)
+            amounts = try Proration(work: work).credit(
+                found.items.map(\.number), of: &subscription, over: unused)
+        } else if !request.invoicesNow {
+            for item in try pending.waiting(for: found.id, in: found.currency)
+            where item.billed.isProration && item.subscription == found.id {
+                pending.delete(item)
+            }
+        }
+        try end(subscription, at: work.now)
+        guard request.invoicesNow, !work.isCustomerGone else {
+            for billed in amounts {
+                pending.add(pending.make(billed, in: found.currency, for: found.id))
+            }
+            return nil
+        }
+        return try billRest(of: found.id, amounts, on: work.newID(.invoice), at: work.now)
+    }
+
+    /// Pending items are billed, and so is a last period whose first attempt is still to come.
+    func endAsPlanned(_ subscription: Subscription, at time: Timestamp) throws(BillingStop) {
+        try end(subscription, at: time, sparing: \.precedesNextPeriod)
+        let id = work.ids.renewal(of: subscription.id, at: time)
+        guard !work.billing.pendingItems.isEmpty, try work.invoice(id) == nil else { return }
+        _ = try billRest(of: subscription.id, [], on: id, at: time)
+    }
+
+    func end(
+        _ found: Subscription, at time: Timestamp, reason: String? = nil,
+        sparing isSpared: (Invoice) -> Bool = { _ in false }
+    ) throws(BillingStop) {
+        var subscription = found
+        guard subscription.status.ended == nil else { return }
+        subscription.status = .canceled(at: time)
+        subscription.cancellationDetails.reason =
+            reason ?? found.cancellationDetails.reason ?? "cancellation_requested"
+        if subscription.cancellation.map({ $0.at > time }) == true {
+            subscription.cancellation = nil
+        }
+        work.put(subscription)
+        try stopInvoices(of: subscription, sparing: isSpared)
+    }
+
+    /// Ends an incomplete subscription, and voids its first invoice.
+    func expire(_ found: Subscription, at time: Timestamp) throws(BillingStop) {
+        var subscription = found
+        subscription.status = .incompleteExpired(at: time)
+        work.put(subscription)
+        try stopInvoices(of: subscription)
+        // A held invoice may have been paid before a restore, so it stays for the merchant.
+        guard var invoice = try work.invoice(found.latestInvoice), invoice.takesMoney,
+            invoice.collection != .held, !invoice.isRunning
+        else { return }
+        try Settling(work: work).void(&invoice)
+        work.put(invoice)
+    }
+
+    func stopInvoices(
+        of subscription: Subscription, sparing isSpared: (Invoice) -> Bool = { _ in false }
+    ) throws(BillingStop) {
+        for invoice: Invoice in try work.all(subscription.invoices.map(\.stem))
+        where !isSpared(invoice) {
+            try Collecting(work: work).stop(invoice)
+        }
+    }
+
+    private func billRest(
+        of id: SubscriptionID, _ amounts: [BilledAmount], on invoice: InvoiceID, at time: Timestamp
+    ) throws(BillingStop) -> InvoiceID? {
+        guard var subscription = try work.subscription(id) else { return nil }
+        let billing = SubscriptionInvoice(work: work)
+        let period = Period(start: min(subscription.period.start, time), end: time)
+        guard
+            let draft = try billing.draft(
+                invoice, .cycle, of: &subscription, amounts, period: period)
+        else { return nil }
+        billing.schedule(draft, after: time)
+        return draft.id
+    }
+}

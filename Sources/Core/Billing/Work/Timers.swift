@@ -1,0 +1,141 @@
+import Payments
+import Primitives
+
+/// Derives the timers of the changed records, and the lists through which a customer's steps are
+/// found. It runs last in every decision, so no other type has to keep them right.
+struct Timers {
+    let work: BillingWork
+
+    static func nextStep(of invoice: Invoice) -> Timestamp? {
+        switch invoice.collection {
+        case .finalizes(let time), .scheduled(let time): time
+        case .none, .requested, .running, .closing, .held: nil
+        }
+    }
+
+    /// - Parameter ignoresWait: whether to answer as if it waited for no invoice.
+    static func nextStep(of subscription: Subscription, ignoresWait: Bool = false) -> Timestamp? {
+        let (end, waits) = (subscription.period.end, subscription.isWaiting && !ignoresWait)
+        switch subscription.status {
+        case .canceled, .incompleteExpired: return nil
+        case .incomplete(let expires): return waits ? nil : expires
+        case .paused: return subscription.cancellation?.at
+        case .trialing, .active, .pastDue, .unpaid:
+            // A later time belongs to a later period, which has to be billed first.
+            let cancellation = subscription.cancellation.flatMap { $0.at <= end ? $0.at : nil }
+            guard !waits else { return cancellation }
+            let others = [
+                cancellation, subscription.collectionPause?.resumes, subscription.warning,
+            ]
+            return (others + subscription.discounts.map(\.end)).reduce(end) { min($0, $1 ?? end) }
+        }
+    }
+
+    func update() throws(BillingStop) {
+        for invoice: Invoice in work.changedRecords() { try update(invoice) }
+        for subscription: Subscription in work.changedRecords() { try update(subscription) }
+    }
+
+    /// Whether the next period, or the expiry, has to wait for one of its invoices.
+    func isHeldBack(_ subscription: Subscription) throws(BillingStop) -> Bool {
+        try invoices(of: subscription).contains { invoice in
+            if invoice.tentative != nil { return invoice.status == .open }
+            if case .incomplete = subscription.status { return invoice.isBeingAttempted }
+            return invoice.precedesNextPeriod
+        }
+    }
+
+    func warn(_ subscription: inout Subscription) {
+        subscription.isTrialEndTold = true
+        work.tell(.trialWillEnd, subscription.id.row)
+    }
+
+    private func invoices(of subscription: Subscription) throws(BillingStop) -> [Invoice] {
+        try work.all(subscription.invoices.map(\.stem))
+    }
+
+    private func update(_ changed: Invoice) throws(BillingStop) {
+        var invoice = changed
+        invoice.due = due(of: invoice)
+        work.put(invoice)
+        if var subscription = try work.subscription(invoice.subscription),
+            subscription.status.ended == nil || subscription.invoices.contains(invoice.id)
+        {
+            subscription.invoices.set(invoice.id, isListed: invoice.advances)
+            work.put(subscription)
+        } else {
+            work.billing.invoices.set(invoice.id, isListed: invoice.advances)
+        }
+    }
+
+    private func due(of invoice: Invoice) -> Timestamp? {
+        let now = work.context.now
+        let before = work.stored[invoice.id.row].flatMap(Invoice.init)
+        let kept = before?.collection == invoice.collection ? invoice.due : nil
+        switch invoice.collection {
+        case .none, .held: return nil
+        case .finalizes(let time), .scheduled(let time):
+            return invoice.testClock == nil ? time : nil
+        case .requested, .closing: return kept ?? now
+        case .running:
+            // The payment's own entries bring the outcome. This timer is for one that was missed.
+            if let kept, kept > now, before?.waitsFor == invoice.waitsFor { return kept }
+            return invoice.waitsFor == nil ? now.adding(seconds: 600) : now.adding(hours: 6)
+        }
+    }
+
+    private func update(_ changed: Subscription) throws(BillingStop) {
+        var subscription = changed
+        let invoices = try invoices(of: subscription).filter(\.advances)
+        let hasEnded = subscription.status.ended != nil
+        subscription.invoices = hasEnded ? [] : invoices.map(\.id)
+        subscription.isWaiting = try isHeldBack(subscription)
+        work.billing.subscriptions.set(subscription.id, isListed: !hasEnded)
+        if hasEnded { for one in invoices { work.billing.invoices.set(one.id, isListed: true) } }
+
+        if subscription.visibility == .unannounced,
+            let first = try work.invoice(subscription.latestInvoice), first.tentative == nil,
+            !first.awaitsAnswer || hasEnded
+        {
+            subscription.visibility = .announced
+        }
+        if let warning = subscription.warning, warning <= work.now { warn(&subscription) }
+        subscription.due = subscription.testClock == nil ? due(of: subscription) : nil
+        work.put(subscription)
+    }
+
+    private func due(of subscription: Subscription) -> Timestamp? {
+        let step = Self.nextStep(of: subscription)
+        guard subscription.isWaiting,
+            let delayed = Self.nextStep(of: subscription, ignoresWait: true)
+        else { return step }
+        // The invoice ends the wait. This timer is for one that a restore has lost.
+        let check = max(delayed, work.now.adding(hours: 1))
+        return min(step ?? check, check)
+    }
+}
+
+extension Subscription {
+    /// The time of `trial_will_end`, while that is still to be told.
+    var warning: Timestamp? {
+        status == .trialing && visibility == .announced && !isTrialEndTold
+            ? trial?.end.adding(days: -3) : nil
+    }
+}
+
+extension Invoice {
+    fileprivate var advances: Bool { collection != .none && collection != .held }
+
+    /// Whether an attempt is requested, or its outcome unknown.
+    var isBeingAttempted: Bool {
+        switch collection {
+        case .requested, .running: true
+        case .none, .finalizes, .scheduled, .closing, .held: false
+        }
+    }
+
+    /// Whether it is a renewal whose first attempt is still to come, or has had no answer.
+    var precedesNextPeriod: Bool {
+        reason == .cycle && attemptCount == 0 && (awaitsAnswer || Timers.nextStep(of: self) != nil)
+    }
+}
