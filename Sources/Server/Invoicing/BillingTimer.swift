@@ -37,6 +37,10 @@ struct BillingTimer {
             if until == nil { await postpone(record, to: now.advanced(byMilliseconds: pause)) }
             return .none
         }
+        if case .invoice(let invoice) = record, await collector.followAdopted(by: invoice) {
+            return .done(
+                next: invoice.subscription.map { [RecordID(.subscription, $0.stem)] } ?? [])
+        }
         let desk = BillingDesk(shard, of: record.owner)
         let input = BillingInput.due(id, until: until)
         guard let decision = await desk.commit(input, of: customer) else { return .none }

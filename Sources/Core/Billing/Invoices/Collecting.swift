@@ -163,6 +163,8 @@ struct Collecting {
             invoice.collection = .none
         } else if progress.state == .canceled {
             invoice.collection = .none
+        } else if case .succeeded = progress.state {
+            invoice.collection = .none
         } else if invoice.collection == .closing, invoice.due ?? work.now <= work.context.now,
             progress.state == .pending || progress.state == .debiting
         {

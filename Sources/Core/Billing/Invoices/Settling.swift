@@ -15,10 +15,9 @@ struct Settling {
             work.tell(.invoicePaymentPaid, invoice.id.row)
             (work.billing.hasPaid, invoice.attemptCount) = (true, max(1, invoice.attemptCount))
         }
-        // Only a payment that a restore has adopted can have another amount.
-        let surplus = amount - invoice.amountDue
-        invoice.amountOverpaid += max(0, surplus)
-        CustomerBalance(work: work).carry(-surplus, from: invoice, as: .adjustment)
+        // Only a payment that a restore has adopted can have another amount. That was right for
+        // the original's version of the invoice, so the difference is neither owed nor credited.
+        invoice.amountOverpaid += max(0, amount - invoice.amountDue)
         work.billing.isDelinquent = false
         try Standing(work: work).recover(by: invoice)
     }

@@ -51,6 +51,16 @@ struct Collector: Sendable {
         return after?.version != invoice.version
     }
 
+    /// Lets a restored invoice follow a charge that was adopted before its finalization. No
+    /// directive would, if it has no method to try. Returns whether there was one.
+    func followAdopted(by invoice: Invoice) async -> Bool {
+        guard invoice.takesMoney, await shard.openedAt != nil, let id = invoice.payment,
+            let payment = await shard.replica.payment(id), payment.statusName == .succeeded
+        else { return false }
+        await follow(id, of: invoice.id)
+        return (await shard.replica.stored(invoice.id.stem) as Invoice?)?.takesMoney == false
+    }
+
     /// Gives an invoice the newest state of its payment.
     func follow(_ id: PaymentID, of invoiceID: InvoiceID) async {
         await shard.lanes.enter(.payment(id))

@@ -66,6 +66,9 @@ struct BillingChecks {
                 let fault = period.start < end ? "twice" : "never"
                 return "P2 \(subscription.id) was billed \(fault) from \(min(period.start, end))"
             }
+            if period.end > period.start.advanced(byMilliseconds: subscription.longestPeriod) {
+                return "P2 \(invoice.id) bills several periods at the price of one"
+            }
             if let last, !follows(invoice, last) {
                 return "P2 \(invoice.id) has overtaken \(last.id)"
             }
@@ -149,6 +152,14 @@ extension Invoice {
     fileprivate var subject: String {
         guard let period = billedPeriod, let subscription else { return "\(id)" }
         return "the period of \(subscription) from \(period.start)"
+    }
+}
+
+extension Subscription {
+    /// In milliseconds. The shop's trials are shorter than their prices' periods.
+    fileprivate var longestPeriod: Int64 {
+        let interval = items.first?.price.recurring?.interval
+        return (interval == .day ? 1 : interval == .week ? 7 : 31) * CivilDay.milliseconds
     }
 }
 
