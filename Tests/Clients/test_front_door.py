@@ -60,6 +60,9 @@ IDS_IN_FORMS = [
     "POST /v1/refunds?charge={charges}",
     "POST /v1/radar/value_list_items?value=ada&value_list={radar/value_lists}",
     "POST /v1/setup_intents?customer={customers}",
+    "POST /v1/billing_portal/sessions?customer={customers}",
+    "POST /v1/billing_portal/sessions?customer={own_customer}"
+    + "&configuration={billing_portal/configurations}",
     "POST /v1/subscriptions?customer={own_customer}&plan={prices}",
     "POST /v1/subscription_items?subscription={subscriptions}&price={prices}",
     "POST /v1/invoices?customer={customers}",
@@ -94,6 +97,7 @@ KINDS = {
     "charges": "charge",
     "checkout_sessions": "checkout.session item",
     "coupons": "coupon",
+    "customer_portal": "billing_portal.configuration billing_portal.session",
     "customers": "customer_balance_transaction customer",
     "devices": "device device_sale",
     "disputes": "dispute",
@@ -203,6 +207,7 @@ class Shop(Merchant):
         clock = v1.test_helpers.test_clocks.create({"frozen_time": 1_800_000_000})
         invoice = v1.invoices.retrieve(subscription.latest_invoice, {"expand": ["payments"]})
         owing = {"amount": 900, "currency": "usd"}
+        portal = v1.billing_portal.sessions.create({"customer": member}).configuration
         device = Device(self.demo.base, self.key)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
@@ -230,6 +235,7 @@ class Shop(Merchant):
             "coupons": coupon,
             "promotion_codes": code.id,
             "tax_rates": tax.id,
+            "billing_portal/configurations": portal,
             "test_helpers/test_clocks": clock.id,
             "invoices": invoice.id,
             "lines": invoice.lines.data[0].id,

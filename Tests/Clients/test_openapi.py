@@ -392,6 +392,13 @@ def use_billing_terms(call: Caller) -> None:
     call(f"DELETE {clocks}/{{id}}", clock)
     call("POST /v1/billing_settings", retry_days=[1, 2], footer="Thank you")
     call("GET /v1/billing_settings")
+    portals = "/v1/billing_portal/configurations"
+    portal = call(f"POST {portals}", features={"payment_method_update": {"enabled": True}})["id"]
+    call(f"POST {portals}/{{id}}", portal, name="Cards")
+    call(f"GET {portals}/{{id}}", portal)
+    call(f"GET {portals}")
+    visit = {"customer": call("POST /v1/customers")["id"], "configuration": portal}
+    call("POST /v1/billing_portal/sessions", **visit, flow_data={"type": "payment_method_update"})
 
 
 def use_subscriptions(call: Caller) -> None:

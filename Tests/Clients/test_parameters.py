@@ -170,6 +170,8 @@ class Shop:
             }.get(address, dict)()
         now = int(time.time())
         needs: dict[str, Callable[[], Form]] = {
+            "billing_portal/configurations": lambda: {"features[invoice_history][enabled]": "true"},
+            "billing_portal/sessions": lambda: {"customer": self.any("GET /v1/customers/:id")},
             "charges": lambda: SALE | SHIPPING | {"source": "tok_visa"},
             "charges/:id": lambda: SHIPPING,
             "checkout/sessions": lambda: (
@@ -256,8 +258,28 @@ UNMADE = {
 }
 
 
+def portal_company(sent: str) -> Form:
+    """The same for the portal's features and flows."""
+    root, *path = sent.replace("]", "").split("[")
+    if root == "features":
+        found = {f"features[{path[0]}][enabled]": "false"}
+        if "cancellation_reason" in path:
+            found |= {f"features[{path[0]}][cancellation_reason][enabled]": "false"}
+        if "products" in path:
+            offer = form(f"product=a prices[0]=price_{STEM} adjustable_quantity[enabled]=true")
+            found |= within(f"features[{path[0]}][products][0]", offer)
+        return found
+    if not path[0].startswith("subscription_"):
+        ending = "redirect" if "redirect" in path else "hosted_confirmation"
+        return within(root, form(f"type=payment_method_update after_completion[type]={ending}"))
+    task = {"subscription": f"sub_{STEM}", "items[0][id]": f"si_{STEM}0"}
+    return {"flow_data[type]": path[0]} | within(f"flow_data[{path[0]}]", task)
+
+
 def company(route: str, sent: str) -> Form:
     """The parameters without which a route does not come to read this one."""
+    if "billing_portal" in route and sent.startswith(("features[", "flow_data[")):
+        return portal_company(sent)
     found: Form = {}
     if sent.startswith("shipping["):
         found |= SHIPPING

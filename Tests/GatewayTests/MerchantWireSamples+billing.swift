@@ -99,7 +99,8 @@ enum BillingSamples {
             .customerTransaction(transaction), .coupon(coupon), .promotionCode(code),
             .taxRate(taxRate), .testClock(clock), .billingSettings(settings),
             .invoiceCounter(InvoiceCounter(owner: owner, last: 1)), .price(price),
-            .promotionCodeEntry(entry),
+            .promotionCodeEntry(entry), .portalConfiguration(PortalSamples.configuration),
+            .portalSession(PortalSamples.session),
         ]
     }()
 
@@ -171,6 +172,7 @@ extension WireSamples {
         (update.billing.balance, update.billing.discount) = (-100, .set(.coupon(id: "SPRING")))
         return BillingSamples.commands.map { ("billing", .object(.billing($0))) }
             + BillingSamples.termsCommands.map { ("terms", .object(.terms($0))) }
+            + PortalSamples.commands.map { ("portal", .object(.portal($0))) }
             + [("updateCustomer-billing", .object(.updateCustomer(customer.id, update)))]
     }()
 

@@ -112,6 +112,11 @@ struct RouteTests {
         GET /v1/prices/search                                 prices               read      10
         GET /v1/prices/:id                                    prices               read      10
         POST /v1/prices/:id                                   prices               develop   10
+        POST /v1/billing_portal/configurations                customer_portal      develop   23
+        GET /v1/billing_portal/configurations                 customer_portal      read      23
+        GET /v1/billing_portal/configurations/:id             customer_portal      read      23
+        POST /v1/billing_portal/configurations/:id            customer_portal      develop   23
+        POST /v1/billing_portal/sessions                      customer_portal      develop   23
         POST /v1/subscriptions                                subscriptions        customers 23
         GET /v1/subscriptions                                 subscriptions        read      23
         GET /v1/subscriptions/search                          subscriptions        read      23

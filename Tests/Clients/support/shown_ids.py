@@ -8,6 +8,7 @@ from support.demo import Demo
 COLLECTIONS = {
     "acct": "accounts",
     "ba": "accounts/{account}/external_accounts",
+    "bpc": "billing_portal/configurations",
     "card": "payment_methods",
     "ch": "charges",
     "clock": "test_helpers/test_clocks",
@@ -48,7 +49,7 @@ COLLECTIONS = {
     "we": "webhook_endpoints",
 }
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.
-WITHOUT_ADDRESS = {"cbtxn", "di", "il", "li", "pexi", "pk", "prjve", "req", "whsec"}
+WITHOUT_ADDRESS = {"bps", "cbtxn", "di", "il", "li", "pexi", "pk", "prjve", "req", "whsec"}
 ID = re.compile(r"([a-z]+)_(?:test_)?[0-9A-Za-z]{14,}")
 
 

@@ -101,7 +101,7 @@ paths:
       summary: Create a portal session
       x-permission: customer_portal:write
       x-manual: [docs/reference/api/customer-portal.md]
-      x-example: ["customer=cus_…", "return_url=https://shop.example/account"]
+      x-example: [customer=CUSTOMER_ID, "return_url=https://shop.example/account"]
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Expect"
