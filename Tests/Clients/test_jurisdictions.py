@@ -291,6 +291,11 @@ def test_the_payment_page_is_shown_and_sent_only_at_home(cluster: TwoJurisdictio
     receipt = v1.charges.list().data[0].receipt_url
     assert checkout.fetch(receipt).headers["location"] == receipt.replace(abroad, home)
     assert checkout.fetch(receipt, base=home).status == 200
+    portal = v1.billing_portal.sessions.create({"customer": v1.customers.create().id}).url
+    card_page = f"{portal.replace(abroad, home)}/card"
+    assert checkout.send_form(f"{portal}/card", checkout.new_form(card_page)) == (
+        f"{card_page}?problem=retry"
+    )
 
 
 @pytest.mark.long

@@ -10,9 +10,9 @@ import Testing
 
     private let owner = MerchantMode(merchant: MerchantID(stem: stem("m")), isLive: false)
     private let now = Timestamp(milliseconds: 1_800_000_000_000)
-    private let (own, offered, foreign) = (
-        PriceID(stem: stem("1")), PriceID(stem: stem("2")), PriceID(stem: stem("3"))
-    )
+    private let own = PriceID(stem: stem("1"))
+    private let offered = PriceID(stem: stem("2"))
+    private let foreign = PriceID(stem: stem("3"))
 
     private func subscription(of customer: Character = "c") -> Subscription {
         let usd = Currency(code: "usd")!
@@ -66,7 +66,7 @@ import Testing
     }
 
     @Test func anotherCustomersSubscriptionIsOutOfReach() throws {
-        let (access, other) = (try #require(access()), subscription(of: "d"))
+        let (access, other) = (try #require(self.access()), subscription(of: "d"))
         #expect(access.canceling(subscription(), because: nil, comment: nil) != nil)
         #expect(access.canceling(other, because: nil, comment: nil) == nil)
         #expect(!allows(access, offered, 1, of: other))
