@@ -314,7 +314,7 @@ def test_bad_input_names_its_parameter_and_makes_nothing(club: Club) -> None:
         ({"trial_end": 2**63 - 1}, "trial_end"),
         ({"trial_end": END, "trial_period_days": 3}, "trial_end"),
         ({"billing_cycle_anchor": START - 1}, "billing_cycle_anchor"),
-        ({"discounts": [{"coupon": "nothing"}]}, "discounts"),
+        ({"discounts": [{"coupon": "nothing"}]}, "coupon"),
         ({"payment_behavior": "pending_if_incomplete"}, "payment_behavior"),
         ({"collection_method": "send_invoice"}, "collection_method"),
         ({"payment_settings": {"payment_method_types": ["link"]}}, "payment_settings"),
