@@ -79,6 +79,15 @@ struct Discounts {
         return discounts
     }
 
+    /// One that begins now.
+    func discount(of coupon: Coupon, id: DiscountID) -> Discount {
+        var discount = Discount(id: id, coupon: coupon, customer: work.customerID, start: work.now)
+        if case .repeating(let count) = coupon.duration {
+            discount.end = work.now.adding(months: Int64(min(count, 12 * 8000)))
+        }
+        return discount
+    }
+
     /// Undoes the redemptions of a request whose payment has failed.
     func giveBack(_ discounts: [Discount]) throws(BillingStop) {
         let codes = discounts.compactMap(\.promotionCode)
@@ -124,10 +133,7 @@ struct Discounts {
         var id: DiscountID
         // A discount has no row, by which an id from an earlier use of the key would be noticed.
         repeat { id = work.newID(nil) } while current.contains { $0.id == id }
-        var discount = Discount(id: id, coupon: coupon, customer: work.customerID, start: work.now)
-        if case .repeating(let count) = coupon.duration {
-            discount.end = work.now.adding(months: Int64(min(count, 12 * 8000)))
-        }
+        var discount = discount(of: coupon, id: id)
         (discount.subscription, discount.invoice) = (holder.subscription, holder.invoice)
         return discount
     }

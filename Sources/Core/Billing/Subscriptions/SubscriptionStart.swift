@@ -5,22 +5,28 @@ import Primitives
 struct SubscriptionStart {
     let work: BillingWork
     var takesPendingItems = true
+    /// One that is redeemed already.
+    var discount: Discount?
 
     /// An unpaid first invoice is voided after so long.
     private static let expiryHourCount: Int64 = 23
 
     /// The customer is open already.
     func run(_ new: NewSubscription) throws(BillingStop) {
-        guard work.billing.subscriptions.count < CustomerBilling.subscriptionCountMax else {
-            throw .invalid(
-                "A customer can have up to \(CustomerBilling.subscriptionCountMax) subscriptions.",
-                code: "customer_max_subscriptions")
-        }
+        try checkCount()
         let id: SubscriptionID = work.newID(.subscription)
         if let invoice = try draft(new, id: id, invoice: work.newID(.invoice)) {
             try SubscriptionInvoice(work: work).charge(invoice, as: new.terms, earlier: nil)
         }
         try beginSetup(for: id)
+    }
+
+    func checkCount() throws(BillingStop) {
+        guard work.billing.subscriptions.count < CustomerBilling.subscriptionCountMax else {
+            throw .invalid(
+                "A customer can have up to \(CustomerBilling.subscriptionCountMax) subscriptions.",
+                code: "customer_max_subscriptions")
+        }
     }
 
     /// Stores the subscription, which is incomplete until the draft is paid. Without anything to
@@ -46,6 +52,7 @@ struct SubscriptionStart {
             origin: new.origin)
         (subscription.items, subscription.testClock) = (items, work.billing.testClock)
         try terms.applyDetails(to: &subscription)
+        if let discount { subscription.discounts = [discount] }
         try plan(&subscription, terms)
         try terms.applyCancellation(to: &subscription)
         var amounts = try terms.oneTimeAmounts(of: subscription)

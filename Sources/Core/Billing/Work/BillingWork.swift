@@ -27,6 +27,8 @@ final class BillingWork {
     var outcome = BillingDecision()
     var shown: RecordID?
     var redeemed: [Discount] = []
+    /// The prices and tax rates that stay usable though they are archived.
+    var onSale: Set<IdentifierStem> = []
 
     /// While it is set, new ids follow from this invoice, and not from the request.
     var renewal: InvoiceID?

@@ -40,7 +40,7 @@ struct Catalog {
             guard let price: Price = try work.record(id.stem) else {
                 throw .noSuch("price", id, param: param)
             }
-            guard price.isActive || id == current else {
+            guard price.isActive || id == current || work.onSale.contains(id.stem) else {
                 throw .invalid(
                     "The price specified is inactive. This field only accepts active prices.",
                     param: param)
@@ -84,7 +84,10 @@ struct Catalog {
             guard var rate: TaxRate = try work.record(id.stem) else {
                 throw .noSuch("tax rate", id, param: param)
             }
-            guard rate.isActive || current.contains(where: { $0.id == id }) else {
+            guard
+                rate.isActive || work.onSale.contains(id.stem)
+                    || current.contains(where: { $0.id == id })
+            else {
                 throw .invalid("The tax rate \(id) is inactive.", param: param)
             }
             rate.metadata = BillingBounds.copied(rate.metadata)

@@ -412,10 +412,11 @@ public struct CheckoutSession: Hashable, Sendable {
     }
 
     /// The state in the entry that creates its subscription, which keeps the redemption.
-    public func subscribed(isCaptured: Bool, discount: Discount?) -> CheckoutSession {
+    public func subscribed(_ agreement: SubscriptionOrder.Agreement, isCaptured: Bool)
+        -> CheckoutSession
+    {
         var next = with(.complete(isCaptured: isCaptured))
-        next.terms.subscription?.agreement?.heldUntil = nil
-        next.terms.subscription?.agreement?.discount = discount
+        next.terms.subscription?.agreement = agreement
         return next
     }
 

@@ -19,9 +19,10 @@ public struct SubscriptionOrder: Hashable, Sendable {
 
     /// The facts of a session whose payer has sent a form.
     public struct Agreement: Hashable, Sendable {
-        /// Both follow from the session's id, and exist once it is complete.
+        /// Both ids follow from the session's, and their rows exist once it is complete.
         public let subscription: SubscriptionID
-        public let invoice: InvoiceID
+        /// Nil once the subscription has begun without anything to bill.
+        public var invoice: InvoiceID?
         /// Set while the quote's coupon and code count a redemption that may yet be given back.
         public var heldUntil: Timestamp?
         /// Of the quote's coupon, once the subscription has it.

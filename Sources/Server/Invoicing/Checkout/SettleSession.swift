@@ -60,17 +60,16 @@ struct SettleSession: RecordCommand {
         } else if wasCaptured, let due = session.terms.subscription?.quote.due {
             start.progress = CollectionProgress(.succeeded(amount: due), version: 0)
         }
-        let desk = BillingDesk(shard, of: session.owner, seed: session.id.encoded)
+        let desk = BillingDesk(shard, of: session.owner)
         let found = await desk.run { [start] (context) throws(BillingStop) in
             try CheckoutBilling.subscribe(session, start, in: context)
         }
-        let decision = try found.result.mapError(Refusal.init).get()
+        let made = try found.result.mapError(Refusal.init).get()
         let progress = isLost ? nil : CheckoutProgress(payment)
         var isCaptured = wasCaptured
         if case .succeeded(_, _, let hasMoney)? = progress { isCaptured = hasMoney }
-        let discount = decision.shown.flatMap(Subscription.init(record:))?.discounts.first
-        let next = session.subscribed(isCaptured: isCaptured, discount: discount)
-        var facts = await desk.facts(of: decision) + [next.fact(told: .sessionCompleted)]
+        let next = session.subscribed(made.agreement, isCaptured: isCaptured)
+        var facts = await desk.facts(of: made.decision) + [next.fact(told: .sessionCompleted)]
         // The bank has answered between the two entries.
         if case .declined? = progress {
             facts.append(.recordTold(next.record, .sessionPaymentFailed))

@@ -302,7 +302,7 @@ extension CheckoutSession {
             guard case .complete(let isCaptured) = status else { return "unpaid" }
             if order.quote.due > 0 { return isCaptured ? "paid" : "unpaid" }
             // A first invoice of zero counts as paid.
-            return order.anchor != nil && !order.prorates ? "no_payment_required" : "paid"
+            return order.agreement?.invoice == nil ? "no_payment_required" : "paid"
         }
         if terms.payment == nil { return "no_payment_required" }
         guard case .complete(let isCaptured) = status else { return "unpaid" }
@@ -371,11 +371,8 @@ extension CheckoutRecord: APIObject {
             ("payment_intent", session.shownIntents.payment.map { .payment($0) }),
             ("payment_link", session.link.map { .link($0) }),
             ("setup_intent", session.shownIntents.setup.map { .setup($0) }),
-            (
-                "subscription",
-                session.subscribed.map { .record(RecordID(.subscription, $0.subscription.stem)) }
-            ),
-            ("invoice", session.subscribed.map { .record(RecordID(.invoice, $0.invoice.stem)) }),
+            ("subscription", session.subscribed.map { .subscription($0.subscription) }),
+            ("invoice", session.subscribed?.invoice.map { .invoice($0) }),
         ]
     }
 

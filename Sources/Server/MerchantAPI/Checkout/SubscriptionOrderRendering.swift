@@ -22,12 +22,9 @@ extension JSONWriter {
         } else {
             null("discounts")
         }
-        reference(
-            "invoice", made?.invoice.description, stem: made?.invoice.stem, expansion["invoice"])
+        reference("invoice", to: made?.invoice, expansion)
         member("payment_method_collection", order?.methodCollection)
-        reference(
-            "subscription", made?.subscription.description, stem: made?.subscription.stem,
-            expansion["subscription"])
+        reference("subscription", to: made?.subscription, expansion)
     }
 
     mutating func totalDetails(of session: CheckoutSession, _ expansion: Expansion) {
