@@ -29,7 +29,12 @@ struct Collecting {
                 work.outcome.directive = .followPayment(invoice.payment ?? payment, of: invoice.id)
             }
         case .closing:
-            if isDue { work.outcome.directive = .cancelPayment(payment, of: invoice.id) }
+            // Only an adopted payment replaces the own one, and pays. A session's is not derived.
+            let own =
+                if case .paid(_, false) = invoice.status { payment } else {
+                    invoice.payment ?? payment
+                }
+            if isDue { work.outcome.directive = .cancelPayment(own, of: invoice.id) }
         case .finalizes(let time):
             guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
             guard work.reaches(time, until: until) else { return }

@@ -64,7 +64,7 @@ public enum APIChange: CaseIterable, Sendable {
                 + "`charge.refunded`, and an expired one has the reason `automatic`."
         case .canceledReviews: "The review of a canceled hold closes as `refunded`."
         case .collectedShipping: "A session has `shipping_details`."
-        case .invoicePayments: "A payment intent and a charge have an `invoice` that is null."
+        case .invoicePayments: "A payment intent and a charge have an `invoice`."
         case .listCounts: "A charge's `refunds` has a `total_count`."
         case .itemPeriods:
             "A subscription has `current_period_start` and `current_period_end`. Later its items "

@@ -49,6 +49,8 @@ struct InvoiceParticipant: CollectingParticipant {
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
     ) async -> Objection? {
         let found = await InvoicePayment(shard).invoice(following: payment)
+        // A session's payment is its page's until it has brought the invoice about.
+        if found == nil, errand == nil, payment.terms.details.session != nil { return nil }
         if let errand {
             guard let found else { return .failure(.unavailable) }
             if let objection = await objection(to: errand, on: found, in: shard) {

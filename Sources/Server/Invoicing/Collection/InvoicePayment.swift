@@ -65,7 +65,8 @@ struct InvoicePayment {
             let invoice: Invoice = await shard.replica.stored(id.stem)
         else { return nil }
         let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
-        return ids.payment(of: id) == payment.id ? invoice : nil
+        let isOwn = payment.terms.details.session != nil || ids.payment(of: id) == payment.id
+        return isOwn ? invoice : nil
     }
 
     /// The engine's input for a payment's newest state.

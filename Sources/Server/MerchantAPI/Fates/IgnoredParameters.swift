@@ -80,7 +80,8 @@ extension ParameterFate {
             ("POST tokens", "card[currency]")),
         .ignored(
             """
-            Sunny makes no invoices or subscriptions, and has no customer portal or cash balances.
+            Invoices have one layout and one series of numbers for a merchant. A single payment gets
+            none, and Sunny has no cash balances or pricing tables.
             """,
             (
                 customers,

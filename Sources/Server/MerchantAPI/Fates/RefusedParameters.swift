@@ -220,7 +220,7 @@ extension ParameterFate {
                 """
             )),
         .refused(
-            "Sunny has no subscriptions, invoices or balances of customers.",
+            "A single payment gets no invoice, and a customer has no cash balance to refund.",
             (pages, "invoice_creation invoice_creation[enabled]=false"),
             (refunds, "currency customer origin")),
         .refused(
@@ -261,9 +261,9 @@ extension ParameterFate {
             )),
         .refused(
             """
-            The subscription of a payment page takes a trial, an anchor, tax rates, a description and
-            metadata. Sunny has no connected accounts or tax ids, and invoices take their texts from
-            the customer.
+            The subscription of a payment page takes a trial, an anchor, tax rates, a description
+            and metadata. Sunny has no connected accounts or tax ids, and invoices take their texts
+            from the customer.
             """,
             (
                 pages,

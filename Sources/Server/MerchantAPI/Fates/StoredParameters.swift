@@ -3,8 +3,8 @@ extension ParameterFate {
     static let allStored: [ParameterFate] = [
         .stored(
             """
-            Sunny sends no mail and makes no invoices. The payment page follows the session's
-            locale, or the browser.
+            Sunny sends no mail, and an invoice shows the customer's name. Its pages follow the
+            session's locale, or the browser.
             """,
             (customers, "business_name individual_name preferred_locales")),
         .stored(
