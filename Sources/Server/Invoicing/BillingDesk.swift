@@ -15,6 +15,8 @@ struct BillingDesk: Sendable {
     let shard: ShardGateway
     let owner: MerchantMode
     private let seed: [UInt8]
+    /// Drawn once: lanes are named again until they stay the same, and an id may follow from it.
+    private let entropy: [UInt8]
     /// Records that stand in for the stored ones, as the same entry stores them.
     var given: [MerchantRecord] = []
 
@@ -27,6 +29,7 @@ struct BillingDesk: Sendable {
     /// - Parameter seed: the source of a command's new ids.
     init(_ shard: ShardGateway, of owner: MerchantMode, seed: [UInt8] = []) {
         (self.shard, self.owner, self.seed) = (shard, owner, seed)
+        entropy = shard.random.bytes(32)
     }
 
     /// For a request, whose key gives the same ids to its retry in a restored cluster.
@@ -81,7 +84,7 @@ struct BillingDesk: Sendable {
     ) async -> (result: Result<Value, BillingRefusal>, rows: [MerchantRecord]) {
         var context = BillingContext(
             owner: owner, now: shard.clock.now(isLive: owner.isLive), seed: seed,
-            entropy: shard.random.bytes(32), digest: { sha256Digest(of: $0) })
+            entropy: entropy, digest: { sha256Digest(of: $0) })
         var rows: [MerchantRecord] = []
         while true {
             let needs: [BillingNeed]

@@ -38,7 +38,9 @@ struct BillingRequest {
         var begun = await record(of: derived)
         if begun == nil {
             let reply = await context.commit(
-                DecideBilling(command: command, derived: derived, condition: condition))
+                DecideBilling(
+                    command: command, derived: derived, condition: condition,
+                    desk: BillingDesk(context)))
             guard let shown = reply.record else { return reply }
             begun = await record(of: derived)
             if begun == nil { return .showing(await numbered(shown)) }
@@ -151,13 +153,13 @@ private struct DecideBilling: RecordCommand {
     let command: BillingCommand
     let derived: KeyFacts
     let condition: (any BillingCondition)?
+    let desk: BillingDesk
 
     func lanes(in context: CommandContext) async -> [Lane] {
-        await BillingDesk(context).lanes(for: .command(command))
+        await desk.lanes(for: .command(command))
     }
 
     func decide(in context: CommandContext) async throws(Refusal) -> Change {
-        let desk = BillingDesk(context)
         let decision: BillingDecision
         do { decision = try await desk.decide(.command(command)) } catch {
             if error.kind == .busy { return .reply(.failure(.lockTimeout)) }

@@ -32,10 +32,6 @@ package actor InvoicingService: BillingRole {
 
     /// Chains that commits have started, and no caller waits for. The scheduler finds the others.
     private static let startedCountMax = 64
-    /// Overdue steps are counted in one page of due rows.
-    private static let overdueCountMax = 1000
-    /// The time in which 100,000 renewals of one moment are to be done.
-    private static let overdueMilliseconds: Int64 = 600_000
 
     package init(_ shard: ShardGateway) {
         (self.shard, loop) = (shard, shard.loop)
@@ -86,10 +82,9 @@ package actor InvoicingService: BillingRole {
     }
 
     package func facts(ending id: CustomerID, of owner: MerchantMode) async -> [ShardEvent] {
+        guard await hasBilling(id, of: owner) else { return [] }
         let desk = BillingDesk(shard, of: owner, seed: id.encoded)
-        guard await hasBilling(id, of: owner),
-            let decision = try? await desk.decide(.customerDeleted(id))
-        else { return [] }
+        guard let decision = try? await desk.decide(.customerDeleted(id)) else { return [] }
         return await desk.facts(of: decision).filter {
             if case .recordChanged(.customer, _) = $0 { false } else { true }
         }
@@ -146,7 +141,7 @@ package actor InvoicingService: BillingRole {
                 start(RecordID(.testClock, clock.stem))
             }
         }
-        guard let id = record.id, let due = record.header.due, !busy.contains(id),
+        guard let id = record.id, let due = record.header.due,
             due <= shard.clock.now(isLive: record.isLive)
         else { return }
         guard let customer = record.billedCustomer else { return start(id) }
@@ -179,7 +174,7 @@ package actor InvoicingService: BillingRole {
         var (rest, count) = ([first], 0)
         while !rest.isEmpty, !shard.hasEnded {
             let id = rest.removeFirst()
-            guard !busy.contains(id), case .done(let next) = await step(id) else { continue }
+            guard case .done(let next) = await step(id) else { continue }
             rest += next.filter { !rest.contains($0) }
             count += 1
             // Catching up on further periods leaves callers the same room as the scheduler does.
@@ -215,10 +210,5 @@ package actor InvoicingService: BillingRole {
 
     package func addBacklog(to backlog: inout GatewayBacklog) async {
         backlog.heldInvoiceCount += held.count
-        guard isOpen, shard.host.clusterVersion.supports(.billing) else { return }
-        let end = shard.clock.nextStamp().advanced(byMilliseconds: -Self.overdueMilliseconds)
-        backlog.overdueBillingCount += await shard.replica.liveDueKinds(
-            through: end, limit: Self.overdueCountMax
-        ).count { $0 == .subscription || $0 == .invoice }
     }
 }

@@ -81,7 +81,9 @@ extension MerchantCommand {
     var beginsBusiness: Bool {
         switch self {
         case .createPaymentMethod, .createPayment, .confirmPayment, .authenticatePayment,
-            .object(.checkout), .object(.setUp), .object(.device(.upload)):
+            .object(.checkout), .object(.setUp), .object(.device(.upload)),
+            .object(.billing(.createSubscription)), .object(.billing(.updateSubscription)),
+            .object(.billing(.resumeSubscription)), .object(.billing(.payInvoice)):
             true
         case .incrementPayment, .capturePayment, .cancelPayment, .createRefund, .cancelRefund,
             .updatePayment, .updateRefund, .object, .answerDispute, .returnFromProcessor:

@@ -11,13 +11,7 @@ extension Replica where Machine == GatewayMachine {
     func cardNumberRefusal(of facts: [ShardEvent]) async -> Refusal? {
         // Older nodes cannot read the refusal.
         guard host.clusterVersion.supports(.kindPolicies) else { return nil }
-        for fact in facts {
-            let record: MerchantRecord
-            switch fact {
-            case .recordChanged(let changed, _): record = changed
-            case .methodCreated(let method): record = .method(method)
-            default: continue
-            }
+        for record in facts.flatMap(\.guardedRecords) {
             guard record.fieldWithCardNumber(after: nil) != nil else { continue }
             let stored = await fetch(.record(record, in: group))?.record
             if let field = record.fieldWithCardNumber(after: stored) {
@@ -25,5 +19,18 @@ extension Replica where Machine == GatewayMachine {
             }
         }
         return nil
+    }
+}
+
+extension ShardEvent {
+    fileprivate var guardedRecords: [MerchantRecord] {
+        switch self {
+        // The answer to its payment will store that version of the subscription.
+        case .recordChanged(.invoice(let invoice), _):
+            [.invoice(invoice)] + (invoice.tentative?.later.map { [.subscription($0)] } ?? [])
+        case .recordChanged(let record, _): [record]
+        case .methodCreated(let method): [.method(method)]
+        default: []
+        }
     }
 }

@@ -1,7 +1,7 @@
 import Clearing
-package import Cluster
+import Cluster
 package import Environment
-package import Payments
+import Payments
 package import Primitives
 import StateStore
 
@@ -67,6 +67,17 @@ package actor Scheduler: ShardService {
             times += first.map { $0.time.advanced(byMilliseconds: -lead) }
         }
         return times.min()
+    }
+
+    /// Counts within one page of rows. Nothing is overdue in a shard that rests.
+    package func addBacklog(to backlog: inout GatewayBacklog) async {
+        guard rest == nil, host.clusterVersion.supports(.billing) else { return }
+        let late = await shard.replica.dueItems(
+            of: DueQueue.List(kind: .sessionDue, hasTestClock: false),
+            through: shard.clock.nextStamp().advanced(byMilliseconds: -600_000), limit: 1000)
+        backlog.overdueBillingCount += late.count {
+            $0.object.kind == .subscription || $0.object.kind == .invoice
+        }
     }
 
     // MARK: Ticks
@@ -178,7 +189,8 @@ package actor Scheduler: ShardService {
                 isPageFull = page.count == DueQueue.pageCount
             }
             while count < Self.batchCount, let item = queue.next() {
-                count += 1
+                // An invoice's step is a whole payment. At half the pace 100,000 take nine minutes.
+                count += item.object.kind == .invoice ? 2 : 1
                 _ = Task { await perform(item) }
             }
             if count > 0 || isPageFull {
@@ -218,13 +230,6 @@ extension ShardGateway {
 }
 
 extension Replica where Machine == GatewayMachine {
-    /// The kinds of the oldest records of live mode that were due by that time, except setups and
-    /// files.
-    package func liveDueKinds(through time: Timestamp, limit: Int) async -> [RecordKind] {
-        let list = DueQueue.List(kind: .sessionDue, hasTestClock: false)
-        return await dueItems(of: list, through: time, limit: limit).compactMap(\.object.kind)
-    }
-
     /// A page of a list of due rows, oldest first.
     func dueItems(
         of list: DueQueue.List, after position: ListPosition = DueQueue.List.start,
