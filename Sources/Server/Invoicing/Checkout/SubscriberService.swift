@@ -19,8 +19,11 @@ package actor SubscriberService: SubscriberRole {
         loop.asUnownedSerialExecutor()
     }
     private let shard: ShardGateway
+    private var isOpen = false
 
     package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+
+    package func open() { isOpen = true }
 
     package func run(_ command: SubscribeCommand, in context: CommandContext) async -> CommandReply
     {
@@ -87,5 +90,6 @@ package actor SubscriberService: SubscriberRole {
         }
     }
 
-    private func start(_ id: SessionID) { _ = Task { await settle(id) } }
+    /// A restored shard that is still closed may yet replay the original's entry.
+    private func start(_ id: SessionID) { if isOpen { _ = Task { await settle(id) } } }
 }
