@@ -5,6 +5,7 @@ import Primitives
 struct BillingChecks {
     private let books: BillingBooks
     private let debtors: Set<String>
+    private let released: Set<InvoiceID>
     private let now: Timestamp
     /// The references of the charges of each period, and of each invoice for no period.
     private var charges: [String: [String]] = [:]
@@ -13,11 +14,9 @@ struct BillingChecks {
     /// An invoice that is younger may still wait for its hour, or for a repeated attempt.
     private static let recentMilliseconds = 2 * CivilDay.milliseconds
 
-    /// - Parameters:
-    ///   - original: tells the invoices of the charges that no invoice of its copy has.
-    ///   - debtors: the customers whose cards are declined.
-    init(_ books: BillingBooks, original: BillingBooks?, debtors: Set<String>, at now: Timestamp) {
-        (self.books, self.debtors, self.now) = (books, debtors, now)
+    /// - Parameter original: tells the invoices of the charges that no invoice of its copy has.
+    init(_ books: BillingBooks, original: BillingBooks?, of shop: BillingShop, at now: Timestamp) {
+        (self.books, debtors, released, self.now) = (books, shop.debtors, shop.released, now)
         let (own, lost) = (books.invoicesByAttempt, original?.invoicesByAttempt ?? [:])
         for charge in books.charges {
             let reference = charge.attempt ?? ""
@@ -88,11 +87,11 @@ struct BillingChecks {
         guard let earlier = last.finalization?.number else { return last.collection == .none }
         guard earlier.sequence < number.sequence else { return false }
         let (own, other) = (payment(of: invoice), payment(of: last))
-        guard let own, let other, !own.isAdopted, !other.isAdopted,
-            let first = other.attempts.first, last.collection != .held
-        else { return true }
         // The merchant releases a held invoice at any time.
-        return first.created <= own.created || !first.presence.isOffSession
+        guard let own, let other, !own.isAdopted, !other.isAdopted, !released.contains(last.id),
+            let first = other.attempts.first
+        else { return true }
+        return first.created <= own.created
     }
 
     /// An invoice is paid if, and only if, it was charged. A good card always pays.
@@ -108,13 +107,16 @@ struct BillingChecks {
         guard invoice.reason == .cycle, !debtors.contains("\(invoice.customer)"),
             let period = invoice.billedPeriod
         else { return nil }
-        if invoice.attemptCount > 1 { return "P3 a fault of the gateway counts for \(invoice.id)" }
+        let ends = payment(of: invoice)?.attempts.map { $0.failure?.reason.declineCode ?? "-" }
+        if invoice.attemptCount > 1 {
+            return "P3 a fault of the gateway counts for \(invoice.id): \(ends ?? [])"
+        }
         let hasEnded = books.subscriptions.contains {
             $0.id == invoice.subscription && $0.status.ended != nil
         }
         let isOld = period.start.advanced(byMilliseconds: Self.recentMilliseconds) < now
         return invoice.paidAt == nil && isOld && !hasEnded
-            ? "P3 \(invoice.id) is \(invoice.status) and \(invoice.collection)" : nil
+            ? "P3 \(invoice.id) is \(invoice.status), \(invoice.collection): \(ends ?? [])" : nil
     }
 
     private var numberFaults: [String] {

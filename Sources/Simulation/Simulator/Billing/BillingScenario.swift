@@ -105,10 +105,8 @@ private final class BillingRun: @unchecked Sendable {
                 try live(under: Fault.allCases[step % 3], splits: step == 1)
             }
         }
-        // The last interrupted attempts are repeated.
-        try pass(days: 1)
         let books = try pass(days: 1)
-        let checks = BillingChecks(books, original: original, debtors: shop.debtors, at: now)
+        let checks = BillingChecks(books, original: original, of: shop, at: now)
         for name in checks.cases + shop.cases + ["link_\(link)"] { count(name) }
         return MoneyScenario.Verdict(
             traceHash: world.traceHash, counts: counts,
@@ -121,7 +119,7 @@ private final class BillingRun: @unchecked Sendable {
     private func live(under fault: Fault, splits: Bool) throws {
         let orders = OperatorOrders(gateway)
         if splits { orders.split(at: gateway.merchant.stem.slot) }
-        let lead = others.lead(days: Self.stepDayCount)
+        let lead = others.lead(days: Self.stepDayCount - 1)
         desk.begin { try await MoneyOperations($0).setTestClock(lead: lead) }
         let span: Int64 = shop.client.pick([20_000, 100_000, 400_000]) ?? 0
         try world.run(for: .microseconds(Int64.random(in: 0...span, using: &world.random)))
@@ -130,9 +128,9 @@ private final class BillingRun: @unchecked Sendable {
         switch fault {
         case .crash: gateway.killLeader(of: gateway.askedGroup)
         case .dark:
-            setDark(true)
+            try setDark(true)
             try world.run(for: .seconds(3))
-            setDark(false)
+            try setDark(false)
         case .partition:
             let leader = gateway.nodes.first { $0.servingTerm(of: gateway.askedGroup) != nil }
             for node in gateway.nodes where node !== leader {
@@ -143,12 +141,15 @@ private final class BillingRun: @unchecked Sendable {
         }
         try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
         try pass(days: 0)
+        // Interrupted attempts are repeated.
+        try pass(days: 1)
     }
 
-    private func setDark(_ isDark: Bool) {
+    private func setDark(_ isDark: Bool) throws {
         for one in others.processors { if isDark { one.takeDown() } else { one.bringUp() } }
         guard others.processors.isEmpty else { return }
         if isDark { gateway.crashAcquirer(.kill) } else { gateway.restartAcquirer() }
+        try world.run(for: .milliseconds(100))
     }
 
     private func stayDown() throws {
@@ -193,13 +194,10 @@ private final class BillingRun: @unchecked Sendable {
     private func restore() throws {
         try desk.backUp()
         let known = Set(try GatewaySnapshot.read(gateway).transactions.map(\.key.reference))
-        setDark(true)
+        try setDark(true)
         try world.run(for: .seconds(1))
-        try others.pass(days: Self.stepDayCount - 1)
-        try world.run(for: .seconds(2))
-        // Repeats the attempts that have met the dark link.
-        try others.pass(days: 1)
-        try world.run(for: RestoreRun.archiving)
+        try others.pass(days: Self.stepDayCount)
+        try world.run(for: .seconds(2) + RestoreRun.archiving)
         try loseWork()
         let sales = try GatewaySnapshot.read(gateway).transactions.filter {
             $0.state == .captured && !known.contains($0.key.reference)
@@ -213,11 +211,11 @@ private final class BillingRun: @unchecked Sendable {
         if link == .journal { adoption.journal = (gateway.link().name, sales.map(record)) }
         // Without Stripe's list at the opening, the open copy adopts its charges.
         let isDark = link == .stripe && world.seed % 8 >= 4
-        if isDark { setDark(true) }
+        if isDark { try setDark(true) }
         guard try adoption.run() else {
             throw WorldFailure.violated("P3 the copy can never open", elapsed: world.elapsed)
         }
-        if isDark { setDark(false) }
+        if isDark { try setDark(false) }
         count("restored")
         try world.run(for: .seconds(2))
         try closeWindow()
@@ -228,7 +226,8 @@ private final class BillingRun: @unchecked Sendable {
         archive.isDown = true
         // Every second of a link's seeds changes an amount, which no host's sale then explains.
         if world.seed % 8 >= 4 { try shop.changeUnseen() }
-        setDark(false)
+        try setDark(false)
+        try shop.payInterrupted(in: awaitRest())
         try awaitRest()
         try shop.payDebts(in: BillingBooks(gateway, others))
         original = try awaitRest()
@@ -252,7 +251,7 @@ private final class BillingRun: @unchecked Sendable {
         for _ in 0..<20 {
             try others.pass(days: 1)
             let books = try awaitRest(mayWait: true)
-            let checks = BillingChecks(books, original: original, debtors: shop.debtors, at: now)
+            let checks = BillingChecks(books, original: original, of: shop, at: now)
             let held = books.invoices.filter { $0.collection == .held }
             for invoice in held { shop.release(invoice, isCharged: checks.isCharged(invoice)) }
             if held.isEmpty, books.unfinished(at: now) == nil { return }

@@ -11,6 +11,7 @@ final class BillingShop {
     let client: ShopClient
     /// The customers whose cards are declined.
     private(set) var debtors: Set<String> = []
+    private(set) var released: Set<InvoiceID> = []
     private(set) var cases: [String] = []
     private let gateway: GatewayWorld
     /// The daily and the weekly one come first, and are never canceled.
@@ -22,7 +23,11 @@ final class BillingShop {
 
     private static let cards = ["mastercard", "amex", "visa", "visa", "visa_debit"]
 
-    init(_ gateway: GatewayWorld) { (self.gateway, client) = (gateway, ShopClient(gateway)) }
+    init(_ gateway: GatewayWorld) {
+        (self.gateway, client) = (gateway, ShopClient(gateway, origin: WorldBalancer.origin))
+        // A subscription may have ended before its cancellation.
+        client.refusals.append(404)
+    }
 
     func open() throws {
         for interval in ["day", "week"] {
@@ -72,6 +77,15 @@ final class BillingShop {
         try awaitAnswers()
     }
 
+    /// Pays the invoices whose attempts an outage has put off.
+    func payInterrupted(in books: BillingBooks) throws {
+        for invoice in books.invoices where !debtors.contains("\(invoice.customer)") {
+            guard case .scheduled = invoice.collection else { continue }
+            client.send("POST", "/v1/invoices/\(invoice.id)/pay", "")
+        }
+        try awaitAnswers()
+    }
+
     /// Pays the debtors' open invoices with new cards.
     func payDebts(in books: BillingBooks) throws {
         for invoice in books.invoices
@@ -89,6 +103,7 @@ final class BillingShop {
     /// Ends the hold of an invoice, after a look at the adopted payments.
     func release(_ invoice: Invoice, isCharged: Bool) {
         cases.append(isCharged ? "held_and_charged" : "held_and_not_charged")
+        released.insert(invoice.id)
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/pay", form)
     }
