@@ -157,7 +157,7 @@ package final class ChaosSubscribers {
         if let key { headers.append((name: "idempotency-key", value: "subscriber-\(key)")) }
         let message = ClientMessage(
             method: method, path: path, query: key == nil ? form : "", headers: headers,
-            body: key == nil ? "" : form)
+            body: key == nil ? "" : form, origin: "https://pay.example")
         front.ask(front.pickNode(&random), message) { [self] response, _ in
             guard let response, ![409, 429, 503].contains(response.status) else {
                 return front.schedule(after: .milliseconds(500)) { [self] in
