@@ -8,7 +8,7 @@ import pytest
 import stripe
 from support import sdk_types, wire
 from support.demo import Demo
-from support.money import Merchant
+from support.money import Merchant, advance
 from support.waiting import eventually
 
 DAY = 86_400
@@ -128,10 +128,14 @@ def test_a_customer_has_one_active_code_of_a_text(shop: Merchant) -> None:
     assert len(told(shop, "promotion_code.*")) == 8
 
 
-def test_a_coupon_and_its_code_lapse_with_time(shop: Merchant) -> None:
-    coupon = shop.v1.coupons.create({"percent_off": 10, "redeem_by": int(time.time()) + 3}).id
+@pytest.mark.long
+def test_a_coupon_and_its_code_lapse_with_time(own_demo: Demo) -> None:
+    eventually(lambda: own_demo.get("/v1/coupons").status == 200)
+    shop = Merchant(own_demo)
+    coupon = shop.v1.coupons.create({"percent_off": 10, "redeem_by": int(time.time()) + DAY}).id
     code = code_of(shop, coupon).id
-    eventually(lambda: not shop.v1.coupons.retrieve(coupon).valid)
+    advance(own_demo, 2)
+    assert not shop.v1.coupons.retrieve(coupon).valid
     assert ids(shop.v1.promotion_codes.list({"active": False})) == [code]
     assert refused(code_of, shop, coupon).code == "coupon_expired"
 
