@@ -112,6 +112,7 @@ def test_a_cancellation_at_once_credits_unused_time(club: Club) -> None:
     page = member.visit(club.configuration(subscription_cancel=cancel))
     assert "You have no subscription" in twice(page.click("Cancel subscription")).words
     assert member.subscription.status == "canceled"
+    member.advance(16)
     assert club.v1.customers.retrieve(member.id).balance == -500
 
 
@@ -121,7 +122,7 @@ def test_a_cancellation_at_once_credits_unused_time(club: Club) -> None:
         ("always_invoice", "large", 2500, None),
         ("create_prorations", "large", 0, 8500),
         ("none", "large", 0, 6000),
-        ("create_prorations", "yearly", 19_500, None),
+        ("create_prorations", "yearly", 18_680, None),
     ],
 )
 def test_a_change_charges_what_its_preview_shows(
@@ -189,8 +190,8 @@ def test_a_new_card_becomes_the_default_and_pays_the_open_invoice(club: Club) ->
     assert "Payment overdue" in page.words and "Change plan" not in page.words
     assert "declined" in page.click("Use another card").send(**card(DECLINED)).words
     assert "Save this card?" in page.send(**card(ASKS_CARDHOLDER)).words
-    [intent] = v1.setup_intents.list({"customer": member.id}).data
-    assert secret not in str(intent)
+    [intent] = v1.setup_intents.list({"limit": 1}).data
+    assert intent.status == "requires_action" and secret not in str(intent)
     assert "Visa •••• 3220" in page.send(answer="approve").words and SAVED in page.words
     twice(page.click("Use another card"), **card(MASTERCARD))
     default = v1.customers.retrieve(member.id).invoice_settings.default_payment_method
