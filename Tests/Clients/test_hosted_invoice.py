@@ -104,9 +104,7 @@ def test_the_payer_passes_the_challenge_of_a_renewal(shop: Merchant) -> None:
     member.advance(31)
     assert (member.subscription.status, member.charged) == ("past_due", [1000])
     url = member.invoice.hosted_invoice_url
-    page = Visitor(url)
-    if "Continue" in page.words:
-        page.click("Continue").send(answer="refuse")
+    page = Visitor(url).click("Continue").send(answer="refuse")
     assert page.url.startswith(url) and "•••• 3184" in page.words
     assert "Approve this payment?" in page.send().words
     [payment] = shop.v1.payment_intents.list({"customer": member.id, "limit": 1}).data

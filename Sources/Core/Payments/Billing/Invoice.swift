@@ -210,6 +210,11 @@ public struct Invoice: Hashable, Sendable {
         }
     }
 
+    /// Whether the customer keeps a card that pays it.
+    public func keepsCard(of subscription: Subscription?) -> Bool {
+        subscription.map { reason == .creation || $0.savesDefaultMethod } ?? false
+    }
+
     /// Nil for a draft, and for a tentative invoice.
     public var number: String? {
         finalization.flatMap { $0.number?.text(prefix: $0.numberPrefix) }

@@ -158,7 +158,8 @@ public struct PortalAccess: Sendable {
         change.quantity = choice.quantity
         update.items = [change]
         update.proration = features.changeProration
-        if update.proration != .none { update.prorationDate = date }
+        // Also without prorations: flexible mode bills a new interval from this moment.
+        update.prorationDate = date
         if one.status == .trialing {
             if !features.continuesTrial { update.trialEnd = .now }
         } else if features.resetsAnchor {

@@ -94,11 +94,6 @@ struct InvoicePayment {
 }
 
 extension Invoice {
-    /// Whether the customer keeps a card that pays it.
-    func keepsCard(of subscription: Subscription?) -> Bool {
-        subscription.map { reason == .creation || $0.savesDefaultMethod } ?? false
-    }
-
     /// Whether the schemes count its payment in a series. Prorations follow no schedule.
     var isRecurring: Bool { reason == .creation || reason == .cycle }
 }

@@ -103,7 +103,9 @@ struct BillingLayout {
 
     func amountText(_ minorUnits: Int64, _ currency: Currency) -> String {
         let text = locale.amounts.text(Money(minorUnits: minorUnits, currency: currency))
-        return minorUnits < 0 ? "−" + text : text
+        guard minorUnits < 0 else { return text }
+        // The marks keep the sign to the left of the digits.
+        return texts.isRightToLeft ? "\u{200F}\u{200E}−" + text.dropFirst() : "−" + text
     }
 
     func amount(_ minorUnits: Int64, _ currency: Currency) -> HTMLText {

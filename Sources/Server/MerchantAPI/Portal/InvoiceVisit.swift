@@ -13,6 +13,7 @@ struct InvoiceVisit {
     private let visit: BillingVisit
     private let invoice: Invoice
     private var payment: Payment?
+    private var subscription: Subscription?
     /// Nil where the invoice cannot be paid here.
     private var customer: Customer.Details?
 
@@ -29,6 +30,7 @@ struct InvoiceVisit {
         if let id = invoice.payment { payment = try await visit.reader.payment(id) }
         if invoice.takesMoney, !invoice.isErased, !visit.shop.isClosed {
             customer = try await (visit.record(invoice.customer.stem) as Customer?)?.details
+            if let id = invoice.subscription { subscription = try await visit.record(id.stem) }
         }
     }
 
@@ -53,8 +55,6 @@ struct InvoiceVisit {
 
     /// The method that an automatic attempt would take.
     private func savedMethod() async throws(APIError) -> PaymentMethod? {
-        var subscription: Subscription?
-        if let id = invoice.subscription { subscription = try await visit.record(id.stem) }
         for id in [invoice.defaultMethod, subscription?.defaultMethod, customer?.defaultMethod] {
             if let method = try await visit.method(id, of: invoice.customer) { return method }
         }
@@ -140,7 +140,8 @@ struct InvoiceVisit {
         guard takesCards(payment) else { return nil }
         // The saved card's failure is no fault of an empty form.
         let problem = visit.query.problem ?? (saved == nil || visit.query.wasSent ? last : nil)
-        let note = payment.terms.details.futureUsage == nil ? texts.privacy : texts.consent
+        let isKept = invoice.keepsCard(of: subscription) || payment.terms.details.futureUsage != nil
+        let note = isKept ? texts.consent : texts.privacy
         let form = try await CardForm(for: customer, visit)
         return HTMLText([heading, form.html(layout, problem, button: button, note: note)])
     }
