@@ -504,6 +504,7 @@ def use_catalog(call: Caller) -> None:
     call("POST /v1/products/{id}", product, shippable=True, url="https://shop.example/mug")
     call("GET /v1/products/{id}", product, expand=["default_price"])
     call("GET /v1/products", ids=[product])
+    assert call("GET /v1/products/{id}/features", product)["data"] == []
     call("DELETE /v1/products/{id}", call("POST /v1/products", name="Cup")["id"])
     price = call("POST /v1/prices", product=product, currency="eur", unit_amount_decimal="0.5")
     call("POST /v1/prices/{id}", price["id"], lookup_key="mug", tax_behavior="inclusive")

@@ -107,6 +107,7 @@ struct RouteTests {
         GET /v1/products/:id                                  products             read      10
         POST /v1/products/:id                                 products             develop   10
         DELETE /v1/products/:id                               products             develop   10
+        GET /v1/products/:id/features                         products             read      10
         POST /v1/prices                                       prices               develop   10
         GET /v1/prices                                        prices               read      10
         GET /v1/prices/search                                 prices               read      10

@@ -28,6 +28,9 @@ enum CatalogRoutes {
         .command(
             "DELETE", "/v1/products/:id", .plain, CatalogParameters.deleteProduct,
             key: .products, team: .develop, feature: .catalog),
+        .query(
+            "GET", "/v1/products/:id/features", .plain, listFeatures,
+            key: .products, team: .read, feature: .catalog),
         .command(
             "POST", "/v1/prices", .storedPrice, CatalogParameters.createPrice,
             key: .prices, team: .develop, feature: .catalog),
@@ -54,6 +57,14 @@ enum CatalogRoutes {
             throw products.missing(call.id)
         }
         return inline
+    }
+
+    /// Sunny has no entitlements. dj-stripe asks for them with each product.
+    private static func listFeatures(_ call: inout APICall) async throws(APIError) -> Answer {
+        _ = try call.parameters.limit()
+        _ = try await retrieveProduct(&call)
+        let url = "/v1/products/\(call.id)/features"
+        return Answer(for: call.viewer) { $0.list(url: url, hasMore: false) { _ in } }
     }
 
     private static func retrievePrice(_ call: inout APICall) async throws(APIError) -> Answer {

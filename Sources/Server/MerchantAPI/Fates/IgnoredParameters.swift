@@ -196,6 +196,7 @@ extension ParameterFate {
             (
                 """
                 GET accounts/:id/external_accounts customers/:id/sources customers/:id/tax_ids
+                products/:id/features
                 """,
                 "ending_before starting_after"
             )),

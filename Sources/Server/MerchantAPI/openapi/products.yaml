@@ -76,6 +76,20 @@ paths:
         "200": {$ref: "#/components/responses/ProductSearchResult"}
         "403": {$ref: "#/components/responses/Forbidden"}
 
+  /v1/products/{id}/features:
+    get:
+      operationId: listProductFeatures
+      summary: List a product's entitlements
+      description: The list is always empty.
+      x-permission: products:read
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ProductId"}}
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+
   /v1/products/{id}:
     get:
       operationId: getProduct

@@ -131,7 +131,9 @@ def follow_subscription():
     def note():
         receive(server)
         subscription.refresh_from_db()
-        invoices = subscription.invoices.order_by("created")
+        invoices = customer.invoices.order_by("created")
+        # dj-stripe drops the lines that it cannot read.
+        assert model("LineItem").objects.count() == len(invoices)
         steps.append(
             [subscription.status, [[it.status, it.stripe_data["total"]] for it in invoices]]
         )
