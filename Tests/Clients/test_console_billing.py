@@ -1,11 +1,12 @@
 """Subscriptions and invoices in the console, and their charts."""
 
+import re
 import time
 from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Route, expect
 from support.browser import running_browser, visitor
 from support.charts import chart, lake_demo
 from support.console import join
@@ -39,6 +40,15 @@ def subscribe_three(shop: Merchant) -> list[Any]:
     clocks.advance(clock, {"frozen_time": now - 7 * DAY})
     eventually(lambda: clocks.retrieve(clock).status == "ready")
     return [v1.subscriptions.retrieve(it.id) for it in made]
+
+
+def show_as_held(route: Route) -> None:
+    """Only a restore holds an invoice, so the browser is told that the open ones are held."""
+    answer = route.fetch(url=route.request.url.replace("held=true", "status=open")).json()
+    for invoice in answer.get("data", [answer]):
+        if invoice["status"] == "open":
+            invoice["collection_hold"] = {"reason": "restore"}
+    route.fulfill(json=answer)
 
 
 def test_a_team_refunds_retries_voids_and_cancels_and_sees_it_in_the_charts(tmp_path: Path) -> None:
@@ -78,6 +88,16 @@ def test_a_team_refunds_retries_voids_and_cancels_and_sees_it_in_the_charts(tmp_
         tab.send()
         expect(tab.button("Refund")).to_be_visible()
         assert shop.v1.subscriptions.retrieve(bob.id).status == "active"
+
+        page.route(re.compile("/v1/invoices"), show_as_held)
+        tab.open("invoices")
+        tab.review("invoices")
+        tab.main.get_by_role("link", name="Show held invoices").click()
+        tab.row("Held").get_by_role("link").click()
+        expect(tab.main).to_contain_text("restored from a backup")
+        tab.begin("Retry payment", {})
+        expect(tab.dialog.get_by_role("checkbox")).to_have_attribute("required", "")
+        page.unroute_all(behavior="ignoreErrors")
 
         tab.open(f"customers/{cyd.customer}")
         tab.row("Retrying").get_by_role("link").click()

@@ -43,15 +43,19 @@ export function SubscriptionStatus({ of }: { of: Subscription }): JSX.Element {
 const COLUMNS: Column<Subscription>[] = [
   { title: "Amount", end: true, cell: amountOf },
   { title: "Status", cell: (it) => <SubscriptionStatus of={it} /> },
+  { title: "Customer", fill: true, cell: (it) => <CustomerName id={`${it.customer}`} /> },
   {
     title: "Product",
-    fill: true,
     from: "tablet",
-    cell: ({ plan, items }) => productName(plan?.product) ?? `${items.data.length} products`,
+    cell: ({ plan, items }) => (
+      <span className="cut">{productName(plan?.product) ?? `${items.data.length} products`}</span>
+    ),
   },
-  { title: "Customer", from: "tablet", cell: (it) => <CustomerName id={`${it.customer}`} /> },
   { title: "Started", end: true, from: "desk", cell: (it) => <Time at={it.start_date} /> },
 ];
+
+const BRIEF = COLUMNS.filter(({ title }) => title !== "Customer")
+  .map((it) => it.title === "Product" ? { ...it, fill: true, from: undefined } : it);
 
 interface TableProps {
   rows: Subscription[];
@@ -64,7 +68,7 @@ export function SubscriptionTable({ rows, empty, brief }: TableProps): JSX.Eleme
   return (
     <Table
       label="Subscriptions"
-      columns={COLUMNS.filter(({ title }) => !brief || title !== "Customer")}
+      columns={brief ? BRIEF : COLUMNS}
       rowKey={byId}
       href={({ id }) => at(`subscriptions/${id}`)}
       {...{ rows, empty }}
