@@ -124,7 +124,7 @@ def test_trigger_makes_each_event_of_billing(demo: Demo) -> None:
 @pytest.mark.long
 def test_the_lake_follows_subscriptions_and_invoices(new_demo: Demo) -> None:
     office = Office(new_demo)
-    options = ["--dir", new_demo.folder]
+    options = ["--dir", new_demo.folder, "--into", new_demo.folder / "lake"]
     office.merchant.pay(1000)
     lake = export(*options)
     assert not (lake / "invoices/_delta_log").exists()

@@ -198,7 +198,7 @@ extension JSONWriter {
         }
         member("automatically_finalizes_at", invoice.finalizes?.seconds)
         if invoice.collection == .held {
-            object("collection_hold") { $0.member("reason", "restore") }
+            object("collection_hold") { $0.member("reason", "may_be_charged") }
         }
         member("collection_method", "charge_automatically")
         let (name, method) = ("default_payment_method", invoice.defaultMethod)

@@ -12,7 +12,7 @@ paths:
         - {name: status, in: query, schema: {$ref: "#/components/schemas/InvoiceStatus"}}
         - name: held
           in: query
-          description: Whether a restore holds its collection. Stripe has no such filter.
+          description: Whether its collection is held. Stripe has no such filter.
           schema: {type: boolean}
         - $ref: "#/components/parameters/limit"
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/InvoiceId"}}
@@ -703,12 +703,12 @@ components:
           type: string
           enum: [manual, subscription_create, subscription_cycle, subscription_update, upcoming]
         collection_hold:
-          description: Only while a restore holds its collection. Stripe has no such member.
+          description: Only while its collection is held, as after a restore. Stripe lacks it.
           type: object
           additionalProperties: false
           required: [reason]
           properties:
-            reason: {type: string, enum: [restore]}
+            reason: {type: string, enum: [may_be_charged]}
         collection_method: {type: string, enum: [charge_automatically]}
         confirmation_secret:
           description: From `basil` on, when expanded. Null for a caller that may not confirm.
