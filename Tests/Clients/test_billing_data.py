@@ -1,4 +1,4 @@
-"""Billing's records in reports, exports, erasures, the lake, retention and `sunny trigger`."""
+"""Billing's records in reports, exports, erasures, the lake, retention, restores and `sunny trigger`."""
 
 import re
 from typing import Any
@@ -7,7 +7,7 @@ import pytest
 from support.demo import Demo, run
 from support.money import operate
 from support.privacy import Privacy
-from support.site import refused
+from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_invoices import Office
 from test_lake import export, present
@@ -188,3 +188,43 @@ def test_retention_keeps_contracts_and_claims_until_a_party_is_gone(new_demo: De
     names = [office(f"GET invoices/{it['id']}")["customer_name"] for it in (owed, orphan)]
     assert names == ["Ada", None]
     assert office.act(owed, "pay")["status"] == "paid"
+
+
+@pytest.mark.long
+def test_a_restore_keeps_later_invoices_and_a_later_erasure(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1, monthly = original.v1, {"currency": "usd", "recurring": {"interval": "month"}}
+    terms = {**monthly, "unit_amount": 900, "product_data": {"name": "Club"}}
+    items = [{"price": eventually(lambda: v1.prices.create(terms)).id}]
+    erased, kept = (v1.customers.create({"source": "tok_visa", "name": it}).id for it in "AB")
+    ended = v1.subscriptions.create({"customer": erased, "items": items})
+    backup = original.back_up()
+    later = v1.subscriptions.create({"customer": kept, "items": items})
+    must("vault", "erase", erased, *original.asked)
+    before = v1.invoices.list().data
+    assert [it.customer_name for it in before] == ["B", None]
+    original.back_up()
+    original.kill("eu-1")
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    copy.adopt()
+    assert [it.to_dict() for it in copy.v1.invoices.list()] == [it.to_dict() for it in before]
+    statuses = [copy.v1.subscriptions.retrieve(it.id).status for it in (ended, later)]
+    assert statuses == ["canceled", "active"]
+    copy.assert_reconciled()
+
+
+@pytest.mark.long
+def test_a_closed_merchant_bills_nobody_until_it_is_reopened(new_demo: Demo) -> None:
+    closed, other = Office(new_demo), Office(new_demo)
+    for office in (closed, other):
+        office.subscribe(payer(office), items=[{"price": office.price(900, "week")}])
+    operate(new_demo, "merchants", "close", closed.merchant.id)
+    operate(new_demo, "clock", "advance", "8d")
+    eventually(lambda: len(other.ids("invoices", status="paid")) == 2, within=60)
+
+    operate(new_demo, "merchants", "reopen", closed.merchant.id)
+    closed.merchant.key = closed.key("invoices:read")
+    assert len(closed.ids("invoices")) == 1
+    operate(new_demo, "clock", "advance", "2d")
+    eventually(lambda: len(closed.ids("invoices", status="paid")) == 2, within=60)

@@ -9,7 +9,8 @@ enum InvoicePreviews {
     }
 
     static func upcoming(_ call: inout APICall) async throws(APIError) -> Answer {
-        try await answer(ShownInvoice(invoice(&call), .upcoming), call)
+        let isOlder = call.viewer.version.precedes(.invoiceParents)
+        return try await answer(ShownInvoice(invoice(&call), isOlder ? .upcoming : .preview), call)
     }
 
     static func upcomingLines(_ call: inout APICall) async throws(APIError) -> Answer {

@@ -7,7 +7,7 @@ struct ShownInvoice {
         case stored
         /// Of `create_preview`.
         case preview
-        /// Of `/upcoming`. Older programs know it by the lack of an id.
+        /// Of `/upcoming` in older versions, whose programs know it by the lack of an id.
         case upcoming
     }
 

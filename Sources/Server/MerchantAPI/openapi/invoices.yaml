@@ -685,7 +685,7 @@ components:
         total_excluding_tax, total_discount_amounts, total_pretax_credit_amounts]
       properties:
         id:
-          description: A preview's begins with `upcoming_`, and `/upcoming` has none.
+          description: A preview's begins with `upcoming_`, and `/upcoming` has none before `basil`.
           type: string
         object: {type: string, enum: [invoice]}
         amount_due: {type: integer, format: int64}
