@@ -576,6 +576,7 @@ let package = Package(
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Resilience", ["Primitives"], optimized: true),
+        tests(of: "Billing", ["Payments", "Primitives"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Lake", ["Environment", "Primitives", "Remote"]),

@@ -1,0 +1,229 @@
+import Billing
+import Payments
+import Primitives
+import Testing
+
+@Suite("Bad input, bounds and restores")
+struct TroubleTests {
+    let world = World()
+
+    private func message(_ change: (inout SubscriptionUpdate) -> Void) throws -> String {
+        try refusal { try world.subscribe(world.price(1000), with: change) }.message
+    }
+
+    @Test("a price has to fit its subscription")
+    func prices() throws {
+        let add = { (price: Price) in try message { $0.items.append(ItemChange(price: price)) } }
+        #expect(
+            try add(world.price(1000, in: "eur")).hasPrefix(
+                "The price specified only supports `eur`"))
+        #expect(try add(world.price(1000, per: .year)).contains("same `recurring.interval`"))
+        #expect(try add(world.price(1000, per: nil)).contains("`type=one_time`"))
+        #expect(try message { $0.items += $0.items }.hasPrefix("Cannot add multiple"))
+        let id = try world.subscribe(world.price(1000))
+        let euros = world.price(1000, in: "eur")
+        #expect(try refusal { try world.swap(id, to: euros) }.param == "items")
+        #expect(try refusal { try world.subscribe(euros) }.message.hasPrefix("You cannot combine"))
+    }
+
+    @Test("a quantity or a total that overflows is refused")
+    func overflow() throws {
+        for quantity in [-1, Int64.max] {
+            #expect(try message { $0.items[0].quantity = quantity }.hasPrefix("The quantity must"))
+        }
+        let largest = world.price(Money.chargeMaximum)
+        let tooLarge = "Amount must be no more than $9,999,999,999.99"
+        #expect(
+            try message {
+                $0.items = [ItemChange(price: largest, quantity: BillingBounds.quantityMax)]
+            } == tooLarge)
+        #expect(try message { $0.items.append(ItemChange(price: largest)) } == tooLarge)
+        // Neither a trial nor a discount may hide a renewal that cannot be charged.
+        #expect(
+            try message {
+                ($0.items, $0.taxRates) = ([ItemChange(price: largest)], [world.tax(percent: 1)])
+                ($0.trialDays, $0.discounts) = (7, [world.coupon(percent: 100, .once)])
+            } == tooLarge)
+        #expect(try refusal { try world.addItem(.min) }.code == "amount_too_large")
+    }
+
+    @Test("times in the past, or too far ahead, are refused")
+    func times() throws {
+        let past = BillingTime.at(date("2026-03-31"))
+        let sentence = "Invalid timestamp: must be an integer Unix timestamp in the future."
+        #expect(try message { $0.anchor = past } == sentence)
+        #expect(try message { $0.trialEnd = past } == sentence)
+        #expect(try message { $0.cancelAt = .set(past) } == sentence)
+        #expect(
+            try message { $0.anchor = .at(date("2026-05-02")) }.contains("natural billing date"))
+        #expect(try message { $0.trialDays = 731 }.contains("730"))
+    }
+
+    @Test("a coupon that has expired or is used up is refused")
+    func coupons() throws {
+        let expired = world.coupon(off: 1) { $0.redeemBy = date("2026-03-31") }
+        #expect(try message { $0.discounts = [expired] }.contains("is expired"))
+        let single = world.coupon(off: 1) { $0.redemptionCountMax = 1 }
+        try world.subscribe(world.price(1000)) { $0.discounts = [single] }
+        #expect(try message { $0.discounts = [single] }.contains("is used up"))
+        let codes = [
+            world.code { $0.isActive = false }, world.code { $0.isForFirstPurchase = true },
+            world.code { $0.customer = CustomerID(stem: world.stem()) },
+            world.code { $0.minimumAmount = Money(minorUnits: 1001, currency: world.currency) },
+        ]
+        for code in codes {
+            #expect(try message { $0.discounts = [code] }.hasPrefix("This promotion code cannot"))
+        }
+    }
+
+    @Test("a customer without a card cannot subscribe")
+    func noCard() throws {
+        world.detachCards()
+        #expect(try refusal { try world.subscribe(world.price(1000)) }.code == "resource_missing")
+    }
+
+    @Test("the subscription's card precedes the customer's, and a detached one fails")
+    func cards() throws {
+        let own = world.attachCard()
+        world.attachCard()
+        let id = try world.subscribe(world.price(1000)) { $0.defaultMethod = .set(own) }
+        #expect(world.attempts.map(\.plan.method) == [own])
+        try world.advance(days: 30)
+        world.detachCards()
+        try world.advance(hours: 1)
+        #expect(world[id].status == .pastDue && world.attempts.count == 1)
+        #expect(world.told().last == "invoice.payment_failed")
+    }
+
+    @Test("a deleted or erased customer is not charged", arguments: [true, false])
+    func deleted(isTold: Bool) throws {
+        let id = try world.subscribe(world.price(1000))
+        world.issuer = .declines
+        try world.advance(days: 31)
+        let open = world.last.id
+        _ = try world.draft(500) { $0.autoAdvance = true }
+        if isTold {
+            try world.deleteCustomer()
+        } else {
+            world.insert(.customer(world.customer.erased))
+        }
+        #expect((world[id].status.ended != nil) == isTold)
+        try world.advance(days: 90)
+        #expect(world[id].status.ended != nil && world.attempts.count == 2)
+        #expect(world.invoices.map(\.status.name) == ["paid", "open", "draft"])
+        #expect(try refusal { try world.pay(open) }.message.contains("has been deleted"))
+        try world.run(.voidInvoice(open))
+    }
+
+    @Test("a renewal takes the items that fit, and leaves the others")
+    func manyItems() throws {
+        try world.subscribe(world.price(1000))
+        for _ in 0..<260 { try world.addItem(1) }
+        try world.advance(days: 31)
+        #expect(world.last.lines.count == InvoiceLine.countMax && world.last.amountPaid == 1249)
+        #expect(world.pending.count == 11)
+    }
+
+    @Test("large items do not outgrow an entry")
+    func largeItems() throws {
+        let id = try world.subscribe(world.price(1000))
+        let text = String(repeating: "x", count: 500)
+        let entries = (10..<60).map { MetadataEntry(key: "\($0)", value: text) }
+        for _ in 0..<40 {
+            try world.addItem(1) {
+                $0.metadata = MetadataUpdate(clearsAll: false, entries: entries)
+            }
+        }
+        world.now = world[id].period.end
+        try world.advance(hours: 1)
+        #expect(world.last.paidAt != nil && world.pending.count == 36)
+        #expect(world.last.encoded.count * 6 < BillingBounds.decisionByteCountMax)
+    }
+
+    @Test("a renewal beyond the largest charge leaves the rest in the balance")
+    func largeTotal() throws {
+        try world.subscribe(world.price(1000))
+        try world.addItem(Money.chargeMaximum)
+        try world.advance(days: 31)
+        #expect(world.last.amountPaid == Money.chargeMaximum && world.billing.balance == 1000)
+        #expect(world.transactions.map(\.reason) == [.invoiceTooLarge])
+    }
+
+    @Test("a balance is never applied to another currency, and no credit is lost")
+    func twoCurrencies() throws {
+        let dollars = try world.draft(-500)
+        world.currency = try #require(Currency(code: "eur"))
+        try world.run(
+            .adjustBalance(
+                world.customerID, amount: Money(minorUnits: -70, currency: world.currency),
+                description: nil, []))
+        try world.finalize(dollars)
+        #expect(world.billing.balance == -70 && world.pending == [-500])
+    }
+
+    @Test("lost rows stop no renewal")
+    func lostRows() throws {
+        let id = try world.subscribe(world.price(1000))
+        try world.advance(days: 30)
+        try world.addItem(5)
+        world.rows = world.rows.filter {
+            ![.invoice, .invoiceItem, .product, .price].contains($0.key.kind)
+        }
+        try world.advance(days: 32)
+        #expect(world.invoices.map(\.amountPaid) == [1000] && world.billing.pendingItems.isEmpty)
+        #expect(world[id].period.start == date("2026-06-01"))
+    }
+
+    @Test("a key gives the same ids after a restore, and others when it is used again")
+    func ids() throws {
+        let new = world.creation([world.price(1000)]) { $0.trialDays = 5 }
+        let before = world.rows
+        world.key = [1]
+        let first = try world.subscribe(new)
+        world.rows = before
+        #expect(try world.subscribe(new) == first)
+        #expect(try Set((0..<5).map { _ in try world.subscribe(new) } + [first]).count == 6)
+    }
+
+    @Test("a cancellation that outlives a restore stops an older invoice")
+    func carriedCancellation() throws {
+        let id = try world.subscribe(world.price(1000))
+        try world.advance(days: 30)
+        let before = world.rows
+        try world.cancel(id)
+        let canceled = world[id]
+        world.rows = before
+        world.insert(.subscription(canceled))
+        try world.advance(days: 40)
+        #expect(world.attempts.count == 1 && world.last.status == .draft)
+    }
+
+    @Test("a held invoice is charged only on request, and holds no later period")
+    func held() throws {
+        try world.subscribe(world.price(1000))
+        try world.advance(days: 30)
+        let id = world.last.id
+        try world.give(.hold(id))
+        try world.advance(days: 32)
+        #expect(
+            world[id].collection == .held && world.invoices.map(\.amountPaid) == [1000, 0, 1000])
+        world.issuer = .declines
+        try world.pay(id)
+        #expect(world[id].collection == .held)
+        world.issuer = .approves
+        try world.pay(id)
+        #expect(world[id].amountPaid == 1000)
+    }
+
+    @Test("an adopted payment pays an invoice once", arguments: [true, false])
+    func adopted(isDraft: Bool) throws {
+        let id = try world.draft(1000)
+        if !isDraft { try world.finalize(id) }
+        let payment = PaymentID(stem: world.stem())
+        for _ in 0..<2 { try world.give(.adopt(id, payment, amount: 1200)) }
+        try world.advance()
+        #expect(world[id].payment == payment && world[id].amountPaid == 1200)
+        #expect(world.billing.balance == -200 && world[id].collection == .none)
+        #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
+    }
+}
