@@ -223,7 +223,7 @@ struct TroubleTests {
         for _ in 0..<2 { try world.give(.adopt(id, payment, amount: 1200)) }
         try world.advance()
         #expect(world[id].payment == payment && world[id].amountPaid == 1200)
-        #expect(world.billing.balance == -200 && world[id].collection == .none)
+        #expect(world[id].amountOverpaid == 200 && world[id].collection == .none)
         #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
     }
 }
