@@ -24,8 +24,7 @@ from support.money import Merchant
 pytestmark = pytest.mark.long
 
 # Reasons, and the differences that they explain, as patterns of `object.member`.
-DIFFERENCES: dict[str, str] = {
-}
+DIFFERENCES: dict[str, str] = {}
 
 # Requests that Sunny refuses by name, and the word that its error has to contain. The recording
 # ends there.

@@ -134,9 +134,15 @@ struct SubscriptionTerms {
         details.comment = update.comment.applied(to: details.comment)
         subscription.cancellationDetails = details
         subscription.metadata = try update.metadata.checked(on: subscription.metadata)
-        guard subscription.status.ended != nil else { return }
+        if subscription.status.ended != nil { try checkSize(of: subscription) }
+    }
+
+    /// Timers add a few bytes, so one that is beyond the bound can still change without growing.
+    private func checkSize(of subscription: Subscription) throws(BillingStop) {
+        let before = work.latest(subscription.id.row)?.encoded.count ?? 0
         try BillingBounds.check(
-            subscription, "subscription", byteCountMax: BillingBounds.subscriptionByteCountMax)
+            subscription, "subscription",
+            byteCountMax: max(before, BillingBounds.subscriptionByteCountMax))
     }
 
     /// A renewal has to be payable also after discounts and exemptions have ended.
@@ -151,8 +157,7 @@ struct SubscriptionTerms {
             total += line.total
         }
         try BillingBounds.check(amount: total, in: subscription.currency, param: "items")
-        try BillingBounds.check(
-            subscription, "subscription", byteCountMax: BillingBounds.subscriptionByteCountMax)
+        try checkSize(of: subscription)
     }
 
     /// The end of the trial that the parameters ask for; nil for none, and for `now`.
@@ -209,7 +214,7 @@ struct SubscriptionTerms {
         } else if old != nil {
             subscription.cancellationDetails = Subscription.CancellationDetails()
         }
-        subscription.period.end = min(end, planned?.at ?? end)
+        subscription.period.end = max(subscription.period.start, min(end, planned?.at ?? end))
     }
 
     /// The amounts of `add_invoice_items`.
