@@ -212,6 +212,18 @@ struct StateTests {
         #expect(world[id].status == .active && world.last.attemptCount == 3)
     }
 
+    @Test("a first attempt that is declined for want of a challenge counts")
+    func declinedFirstAttempt() throws {
+        let id = try world.draft(1000)
+        try world.give(.command(.payInvoice(id, InvoiceAttempt())))
+        var progress = CollectionProgress(.challenged(isPending: false), version: 2)
+        (progress.isDirected, progress.chargeNumber) = (true, 0)
+        try world.give(.payment(id, progress))
+        #expect(world[id].attemptCount == 1)
+        #expect(
+            world.told().suffix(2) == ["invoice.payment_failed", "invoice.payment_action_required"])
+    }
+
     @Test("an expired challenge counts once")
     func expiredChallenge() throws {
         _ = try renewed(by: .challenges)

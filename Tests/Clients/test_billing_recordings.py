@@ -10,7 +10,6 @@ import os
 import re
 import time
 from collections import Counter
-from fnmatch import filter as matching
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -23,8 +22,43 @@ from support.money import Merchant
 
 pytestmark = pytest.mark.long
 
-# Reasons, and the differences that they explain, as patterns of `object.member`.
-DIFFERENCES: dict[str, str] = {}
+# Reasons, and the differences that they explain, as patterns of `object.member`. A difference in
+# the version 2020-08-27 begins with `old:`, and a pattern without that holds in all versions.
+DIFFERENCES = {
+    "The recording's account has its own name, fees, methods and payout days.": """
+        balance_transaction.fee* balance_transaction.net balance_transaction.available_on
+        charge.calculated_statement_descriptor checkout.session.payment_method_*
+        payment_intent.payment_method_types payment_intent.payment_method_options.acss_debit
+        payment_intent.payment_method_options.cashapp payment_intent.payment_method_options.link
+        payment_intent.payment_method_options.us_bank_account""",
+    "Its coupons were used before, and its catalog was edited between the recordings.": """
+        coupon.times_redeemed old:line_item.description price.tax_behavior""",
+    "Test cards and their simulated issuer have other details.": """
+        payment_method.card.exp_* payment_method.card.fingerprint payment_method.card.last4
+        payment_method.card.checks.cvc_check payment_method.card.regulated_status
+        payment_method.card.three_d_secure_usage payment_method.card.display_brand
+        charge.payment_method_details.card.*
+        charge.outcome.risk_* old:charge.outcome.seller_message""",
+    "Sunny's script runs a challenge in its own way.": "payment_intent.next_action.use_stripe_sdk.*",
+    "A merchant has one series of invoice numbers, and not one for each customer.": """
+        invoice.number customer.invoice_prefix customer.next_invoice_sequence""",
+    "Sunny makes no PDF, and copies no facts of the account into an invoice.": """
+        invoice.invoice_pdf invoice.rendering invoice.account_name invoice.account_country""",
+    "An invoice does not record when its events were delivered.": "invoice.webhooks_delivered_at",
+    "An item with an amount gets no price of its own.": "*item.pricing.price_details",
+    "The address of a list is one that works.": "invoice.payments.url",
+    "A session keeps real time.": "checkout.session.expires_at",
+    "A first invoice always keeps its card, and a later one only if the merchant asks.": """
+        payment_intent.setup_future_usage""",
+    "An error names the whole parameter, and no page of Stripe's.": """
+        old:answer.error.param answer.error.message answer.error.request_log_url""",
+    "Sunny lacks the feature: Connect, orders, automatic tax, and parts of Checkout.": """
+        charge.destination charge.dispute charge.order charge.refunds.total_count customer.tax
+        customer.customer_account payment_intent.payment_details checkout.session.automatic_tax.*
+        checkout.session.adaptive_pricing checkout.session.branding_settings
+        checkout.session.collected_information checkout.session.customer_details.*
+        checkout.session.integration_identifier checkout.session.saved_payment_method_options""",
+}
 
 # Requests that Sunny refuses by name, and the word that its error has to contain. The recording
 # ends there.
@@ -55,6 +89,7 @@ class Replay:
         # An example of each, by `object.member`.
         self.differences: dict[str, str] = {}
         self.counts: Counter[str] = Counter()
+        self.era = ""
         plan = self.create("products", name="Test Subscription", unit_label="user")
         self.ids["prod_EYTX7RYhRjcwKD"] = plan
         for name, (amount, interval, nickname) in PRICES.items():
@@ -99,6 +134,7 @@ class Replay:
                 self.counts["left out"] += len(exchanges) - place
                 return
             self.counts["compared"] += 1
+            self.era = "old:" if exchange["version"] == "2020-08-27" else ""
             self.compare(recorded, answer.json, "answer")
 
     def compare(self, theirs: Any, ours: Any, name: str) -> None:
@@ -111,7 +147,9 @@ class Replay:
             for one, other in zip(theirs, ours, strict=True):
                 self.compare(one, other, name)
         elif not self.agree(theirs, ours):
-            self.differences.setdefault(name, f"{theirs!r:.200} at Stripe, {ours!r:.200} here")
+            self.differences.setdefault(
+                self.era + name, f"{theirs!r:.200} at Stripe, {ours!r:.200} here"
+            )
 
     def agree(self, theirs: Any, ours: Any) -> bool:
         if isinstance(theirs, str) and isinstance(ours, str) and ours != "(absent)":
@@ -125,6 +163,10 @@ class Replay:
         return theirs == ours or (theirs is None and str(ours).startswith("clock_"))
 
 
+def explains(pattern: str, name: str) -> bool:
+    return fnmatchcase(name, pattern) or fnmatchcase(name, f"old:{pattern}")
+
+
 def test_every_difference_from_the_recordings_has_its_reason(demo: Demo) -> None:
     if "SUNNY_OUTSIDE_DATA" not in os.environ:
         pytest.skip("SUNNY_OUTSIDE_DATA is not set")
@@ -135,8 +177,10 @@ def test_every_difference_from_the_recordings_has_its_reason(demo: Demo) -> None
     unexplained = [
         f"{name}: {example}"
         for name, example in sorted(replay.differences.items())
-        if not any(fnmatchcase(name, one) for one in patterns)
+        if not any(explains(one, name) for one in patterns)
     ]
     assert not unexplained, "\n".join(unexplained)
-    assert [one for one in patterns if not matching(replay.differences, one)] == []
+    assert [
+        one for one in patterns if not any(explains(one, name) for name in replay.differences)
+    ] == []
     assert replay.counts == {"compared": 0, "without their objects": 0, "left out": 0}

@@ -47,13 +47,13 @@ struct Dunning {
             return try TentativeInvoice(work: work).undo(&invoice)
         }
         invoice.waitsFor = .payer
-        if invoice.isAutomatic {
-            // A retry with this card would only end the challenge, and ask for another.
-            invoice.refusedMethod = method
-            if !isPending {
-                invoice.attemptCount += 1
-                tellFailure(of: &invoice)
-            }
+        // A retry with this card would only end the challenge, and ask for another.
+        if invoice.isAutomatic { invoice.refusedMethod = method }
+        // Without the payer the challenge follows a decline, which shows as a charge and counts.
+        let isFirstDecline = invoice.attemptCount == 0 && invoice.chargeNumber != nil
+        if !isPending, invoice.isAutomatic || isFirstDecline {
+            invoice.attemptCount += 1
+            tellFailure(of: &invoice)
         }
         if !isTold { work.tell(.invoiceActionRequired, invoice.id.row) }
         if isPending {
@@ -66,7 +66,7 @@ struct Dunning {
     /// A challenge has failed or expired after its attempt had ended.
     func abandonChallenge(_ invoice: inout Invoice) {
         invoice.waitsFor = nil
-        // An automatic attempt was counted and told at once.
+        // An attempt without the payer was counted and told at once.
         guard invoice.attemptCount == 0 else { return }
         invoice.attemptCount = 1
         tellFailure(of: &invoice)

@@ -21,7 +21,11 @@ extension BilledAmount {
 
     fileprivate var unitAmount: String? {
         guard !isProration, let price else { return perUnit(amount) }
-        return price.unitAmount.description
+        // A trial's line names its price, and costs nothing.
+        let isFree =
+            subscriptionItem != nil && amount == 0 && quantity > 0
+            && price.unitAmount.parts.whole > 0
+        return isFree ? "0" : price.unitAmount.description
     }
 }
 
