@@ -205,7 +205,7 @@ private final class BillingRun: @unchecked Sendable {
         for node in gateway.nodes { node.crash(.powerLoss) }
         archive.isDown = false
         try world.run(for: RestoreRun.silence)
-        try gateway.startCopy(named: "copy", restoredTo: .latest)
+        try gateway.startCopy(named: "copy", restoredTo: .latest, jump: downtime)
         try awaitVersion()
         var adoption = SimulatedAdoption(gateway: gateway, willSend: { _ in })
         if link == .journal { adoption.journal = (gateway.link().name, sales.map(record)) }

@@ -262,10 +262,15 @@ final class GatewayWorld {
     }
 
     /// Starts a restored cluster on new machines, which clients ask from now on.
-    func startCopy(named name: String, restoredTo point: RestorePoint) throws {
+    ///
+    /// - Parameter jump: by which the clocks of all other machines have been set forward.
+    func startCopy(named name: String, restoredTo point: RestorePoint, jump: Duration = .zero)
+        throws
+    {
         let cluster = ClusterID(world.random.next() | 1)
         nodes = try nodes.map { try $0.makeCopy(named: name, of: cluster) }
         newestTopology = Topology()
+        for node in nodes { node.process.jumpWallClock(by: jump) }
         for node in nodes { node.start(settings, restoredTo: point) }
     }
 
