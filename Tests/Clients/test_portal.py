@@ -141,6 +141,14 @@ def test_a_change_charges_what_its_preview_shows(
     assert member.charged == [1000, later or due]
 
 
+def test_a_change_ends_a_trial_at_the_price_shown(club: Club) -> None:
+    member = Member(club, trial_period_days=14)
+    page = member.visit(club.configuration("none"))
+    assert "Trial ends on 2027-04-15" in page.words
+    assert page.click("Change plan").send(price=club.large, quantity="1").amount("due") == 3000
+    assert "Renews on 2027-05-01" in page.send().words and member.charged == [3000]
+
+
 def test_a_change_is_made_on_the_terms_shown_or_not_at_all(club: Club) -> None:
     member, v1 = Member(club), club.v1
     home = member.session(club.configuration()).url
