@@ -54,8 +54,7 @@ final class World {
         if let need { named[need] = id }
     }
 
-    private func run<Value>(_ engine: (BillingContext) throws(BillingStop) -> Value) throws -> Value
-    {
+    func run<Value>(_ engine: (BillingContext) throws(BillingStop) -> Value) throws -> Value {
         var context = BillingContext(
             owner: owner, now: now, seed: key ?? stem().encoded, entropy: stem().encoded,
             digest: Self.digest)

@@ -1,11 +1,13 @@
 """Checkout Sessions and payment links that sell subscriptions."""
 
+import http.client
 import os
 import re
 import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +24,7 @@ from support.money import Merchant
 from support.payers import session_id, shown
 from support.processor_pages import ENTRIES, without_numbers
 from support.processors import KINDS, running_demo
+from support.site import Site, SiteCluster
 from support.waiting import eventually
 
 DAY = 86_400
@@ -292,7 +295,7 @@ def test_bad_orders_are_refused_by_name(v1: Any) -> None:
         ({"discounts": [{"coupon": gone}]}, "No such coupon"),
         ({"discounts": [{"coupon": gone}], "allow_promotion_codes": True}, "only specify one"),
         ({"subscription_data": {"trial_end": now + 3600}}, "2 days"),
-        ({"subscription_data": {"billing_cycle_anchor": now - DAY}}, "billing_cycle_anchor"),
+        ({"subscription_data": {"billing_cycle_anchor": now - DAY}}, "in the future"),
         ({"subscription_data": {"transfer_data": {"destination": "x"}}}, "transfer_data"),
         ({"payment_intent_data": {"description": "x"}}, "subscription mode"),
         ({"mode": "payment", "line_items": [line(500)], "discounts": [{"coupon": gone}]}, "Only"),
@@ -377,6 +380,52 @@ def test_a_card_at_the_processor_pays_the_renewal(tmp_path: Path, kind: str) -> 
             assert made.default_payment_method == card.id
             advance(v1, clock, 32)
             assert charged(v1, customer) == amounts
+
+
+@pytest.mark.long
+def test_each_charge_has_one_subscription_after_kills_and_a_restore(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1 = original.v1
+    price = eventually(lambda: plan(v1, 4321))
+    urls = [sell(v1, price).url for _ in range(24)]
+    backup = original.back_up()
+
+    def send(url: str, form: dict[str, str]) -> None:
+        with suppress(OSError, http.client.HTTPException):
+            send_form(url, form)
+
+    for batch in (urls[:8], urls[8:16], urls[16:]):
+        forms = [new_form(it) for it in batch]
+        with ThreadPoolExecutor(8) as pool:
+            pool.submit(send, batch[0], forms[0]).result()
+            sent = [pool.submit(send, *it) for it in zip(batch[1:], forms[1:], strict=True)]
+            sent[0].result()
+            original.kill("eu-1")
+        original.start()
+
+    def is_done(url: str) -> bool:
+        if 'id="pay"' in shown(url):
+            send_form(url)
+        return "Subscription started" in shown(url)
+
+    eventually(lambda: all(is_done(it) for it in urls), within=60)
+
+    def sold(of: Any) -> list[tuple[str, str, str]]:
+        payments = of.payment_intents.list({"limit": 100}).data
+        assert [it.status for it in payments] == ["succeeded"] * len(urls)
+        assert len(of.subscriptions.list({"limit": 100, "status": "active"}).data) == len(urls)
+        sessions = [completed(of, it) for it in urls]
+        assert {it.invoice.status for it in sessions} == {"paid"}
+        assert len(of.invoices.list({"limit": 100}).data) == len(urls)
+        return [(it.subscription.id, it.invoice.id, it.invoice.number) for it in sessions]
+
+    before = sold(v1)
+    original.back_up()
+    original.kill("eu-1")
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    copy.adopt()
+    assert sold(copy.v1) == before
+    copy.assert_reconciled()
 
 
 @pytest.mark.long

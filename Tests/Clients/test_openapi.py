@@ -620,6 +620,20 @@ def use_checkout(call: Caller) -> None:
     assert len(call(f"GET {route}", expand=["data.payment_link"])["data"]) == 3
     assert len(call("GET /v1/events", types=["checkout.*", "payment_link.*"])["data"]) == 6
 
+    lines[0]["price_data"]["recurring"] = {"interval": "month"}
+    coupon = call("POST /v1/coupons", percent_off=10, duration="forever")["id"]
+    rate = call("POST /v1/tax_rates", display_name="VAT", percentage=19, inclusive=True)["id"]
+    data = {"default_tax_rates": [rate], "billing_mode": {"type": "classic"}}
+    sold = {"line_items": lines, "discounts": [{"coupon": coupon}], "subscription_data": data}
+    session = call(f"POST {route}", mode="subscription", **sold)
+    checkout.send_form(session["url"])
+    paths = ["invoice", "line_items", "subscription", "total_details.breakdown"]
+    made = eventually(lambda: call(f"GET {route}/{{id}}", session["id"], expand=paths)["invoice"])
+    assert made["status"] == "paid"
+    trial = {"trial_period_days": 7}
+    link = call("POST /v1/payment_links", line_items=lines, subscription_data=trial)
+    call("POST /v1/payment_links/{id}", link["id"], allow_promotion_codes=True)
+
     asking = call(f"POST {route}", mode="payment", line_items=lines, **checkout.QUESTIONS)
     product = {"name": "Mug"}
     price = call("POST /v1/prices", currency="usd", unit_amount=900, product_data=product)

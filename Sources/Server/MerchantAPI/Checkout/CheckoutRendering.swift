@@ -152,17 +152,7 @@ extension JSONWriter {
         lineItems(of: .link(link), expansion)
         member("livemode", link.owner.isLive)
         metadata(terms.metadata)
-        object("payment_intent_data") { writer in
-            guard let payment = terms.payment, terms.subscription == nil else { return }
-            let automatic = payment.details.capturesAsynchronously ? "automatic_async" : "automatic"
-            writer.member("capture_method", payment.capture == .manual ? "manual" : automatic)
-            writer.member("description", payment.description)
-            writer.metadata(payment.metadata)
-            writer.member("setup_future_usage", payment.details.futureUsage?.word)
-            writer.null("statement_descriptor")
-            writer.member("statement_descriptor_suffix", payment.statementDescriptorSuffix)
-            writer.null("transfer_group")
-        }
+        paymentData(terms.subscription == nil ? terms.payment : nil)
         member("payment_method_collection", terms.subscription?.methodCollection ?? "always")
         subscriptionData(terms.subscription)
         // Stripe has null for automatic methods, but callers of earlier releases expect a list.
@@ -176,6 +166,20 @@ extension JSONWriter {
             "restrictions", "transfer_data",
         ] {
             null(name)
+        }
+    }
+
+    private mutating func paymentData(_ payment: PaymentTerms?) {
+        guard let payment else { return null("payment_intent_data") }
+        object("payment_intent_data") { writer in
+            let automatic = payment.details.capturesAsynchronously ? "automatic_async" : "automatic"
+            writer.member("capture_method", payment.capture == .manual ? "manual" : automatic)
+            writer.member("description", payment.description)
+            writer.metadata(payment.metadata)
+            writer.member("setup_future_usage", payment.details.futureUsage?.word)
+            writer.null("statement_descriptor")
+            writer.member("statement_descriptor_suffix", payment.statementDescriptorSuffix)
+            writer.null("transfer_group")
         }
     }
 

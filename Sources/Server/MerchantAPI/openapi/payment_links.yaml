@@ -257,7 +257,7 @@ components:
         line_items: {$ref: "#/components/schemas/LineItemList"}
         livemode: {type: boolean}
         metadata: {$ref: "#/components/schemas/Metadata"}
-        payment_intent_data: {type: object}
+        payment_intent_data: {type: [object, "null"]}
         payment_method_collection: {type: string, enum: [always, if_required]}
         submit_type: {type: string, enum: [auto, book, donate, pay, subscribe]}
         url: {type: string}
