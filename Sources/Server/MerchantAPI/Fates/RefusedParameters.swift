@@ -508,18 +508,27 @@ extension ParameterFate {
         .refused(
             """
             The portal opens only by a session that the merchant makes, takes cards, and makes a
-            change at once. It has no login page, offers to stay, or reasons of the merchant's own.
+            change at once. It has no login page, binding to a browser, pauses, offers to stay, or
+            reasons of the merchant's own.
             """,
             (
                 "POST billing_portal/configurations billing_portal/configurations/:id",
                 """
                 login_page login_page[enabled]=false
+                features[browser_binding] features[browser_binding][enabled]=false
+                features[subscription_pause] features[subscription_pause][enabled]=false
                 features[payment_method_update][payment_method_configuration]=
                 features[subscription_cancel][cancellation_reason][feedback_options]=
                 features[subscription_update][schedule_at_period_end][conditions]=
                 """
             ),
-            ("POST billing_portal/sessions", "flow_data[subscription_cancel][retention]")),
+            (
+                "POST billing_portal/sessions",
+                """
+                after_expiration flow_data[subscription_cancel][retention]
+                flow_data[subscription_pause]
+                """
+            )),
         .refused(
             "A file has no public link.",
             ("POST files", "file_link_data file_link_data[create]=false")),
