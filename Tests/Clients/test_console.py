@@ -242,9 +242,10 @@ def needed(route: str) -> set[str]:
         return builders
     if first in ("exports", "reporting"):
         return builders | {"viewer"}
-    if method == "GET" or first in ("me", "sign_out"):
+    if method == "GET" or first in ("me", "sign_out") or path.endswith("/create_preview"):
         return set(ROLES)
     served = "refunds disputes files customers reviews subscriptions subscription_items"
+    served += " invoices invoiceitems"
     is_support = first in served.split() or path in (
         "/v1/payment_intents/:id/capture",
         "/v1/payment_intents/:id/cancel",
@@ -254,10 +255,6 @@ def needed(route: str) -> set[str]:
         "/v1/charges/:id/refund",
         "/v1/charges/:id/refunds",
         "/v1/charges/:id/refunds/:part",
-        "/v1/invoices/:id/finalize",
-        "/v1/invoices/:id/mark_uncollectible",
-        "/v1/invoices/:id/pay",
-        "/v1/invoices/:id/void",
         "/v1/payment_methods/:id/detach",
     )
     return builders | {"support"} if is_support else builders

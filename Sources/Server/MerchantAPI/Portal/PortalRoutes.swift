@@ -13,20 +13,22 @@ enum PortalRoutes {
 
     static let all: [APIRoute] = [
         .command(
-            "POST", configurations.url, .portalConfiguration, PortalParameters.createConfiguration,
+            "POST", "/v1/billing_portal/configurations", .portalConfiguration,
+            PortalParameters.createConfiguration,
             key: .customerPortal, team: .develop, feature: .billing),
         .query(
-            "GET", configurations.url, .list(.portalConfiguration), list,
+            "GET", "/v1/billing_portal/configurations", .list(.portalConfiguration), list,
             key: .customerPortal, team: .read, feature: .billing),
         .query(
-            "GET", configurations.url + "/:id", .portalConfiguration, configurations.retrieve,
+            "GET", "/v1/billing_portal/configurations/:id", .portalConfiguration,
+            configurations.retrieve,
             key: .customerPortal, team: .read, feature: .billing),
         .command(
-            "POST", configurations.url + "/:id", .portalConfiguration,
+            "POST", "/v1/billing_portal/configurations/:id", .portalConfiguration,
             PortalParameters.updateConfiguration,
             key: .customerPortal, team: .develop, feature: .billing),
         .command(
-            "POST", sessions.url, .portalSession, PortalParameters.createSession,
+            "POST", "/v1/billing_portal/sessions", .portalSession, PortalParameters.createSession,
             key: .customerPortal, team: .develop, feature: .billing),
     ]
 
