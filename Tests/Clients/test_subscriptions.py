@@ -150,6 +150,15 @@ def test_a_trial_takes_its_card_from_the_pending_setup_intent(club: Club) -> Non
     assert club.subscribe(trial_period_days=7)["pending_setup_intent"] is None
 
 
+def test_a_canceled_setup_intent_is_no_longer_pending(club: Club) -> None:
+    made = club.subscribe(club.member(card=None), trial_period_days=7)
+    club(f"POST setup_intents/{made['pending_setup_intent']}/cancel")
+    _, updated = club.events("customer.subscription.*", made["customer"])
+    assert updated["data"]["object"]["pending_setup_intent"] is None
+    before = updated["data"]["previous_attributes"]
+    assert before == {"pending_setup_intent": made["pending_setup_intent"]}
+
+
 def test_a_trial_without_a_card_pauses_until_it_is_resumed(club: Club) -> None:
     ending = {"end_behavior": {"missing_payment_method": "pause"}}
     made = club.subscribe(club.member(card=None), trial_end=START + DAY, trial_settings=ending)
