@@ -49,7 +49,7 @@ COLLECTIONS = {
     "we": "webhook_endpoints",
 }
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.
-WITHOUT_ADDRESS = {"bps", "cbtxn", "di", "il", "li", "pexi", "pk", "prjve", "req", "whsec"}
+WITHOUT_ADDRESS = {"bps", "cbtxn", "di", "il", "li", "op", "pexi", "pk", "prjve", "req", "whsec"}
 ID = re.compile(r"([a-z]+)_(?:test_)?[0-9A-Za-z]{14,}")
 
 
