@@ -224,6 +224,7 @@ struct TroubleTests {
         try world.advance()
         #expect(world[id].payment == payment && world[id].amountPaid == 1200)
         #expect(world[id].amountOverpaid == 200 && world[id].collection == .none)
+        #expect(world.billing.balance == 0)
         #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
     }
 }

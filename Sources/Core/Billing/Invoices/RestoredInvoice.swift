@@ -21,8 +21,10 @@ struct RestoredInvoice {
         _ payment: PaymentID, of amount: Int64, for invoice: inout Invoice
     ) throws(BillingStop) {
         let settling = Settling(work: work)
-        if invoice.status == .draft, amount > 0 {
-            try Finalizing(work: work).finalize(&invoice, paidBy: (payment, amount))
+        if invoice.status == .draft {
+            // Its own amount stays due, so that a difference does not reach the balance.
+            Drafting(work: work).refresh(&invoice)
+            try Finalizing(work: work).finalize(&invoice, paidBy: (payment, invoice.amountDue))
         }
         let own = invoice.payment
         if case .paid(_, false) = invoice.status, own == payment { return }
