@@ -1,16 +1,18 @@
 """The customer portal: its API, and its pages without a browser."""
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
 import requests
 import stripe
-from support import cards
+from support import cards, sdk_types
 from support.checkout import ASKS_CARDHOLDER, DECLINED, EMAIL
 from support.demo import Demo
 from support.money import Merchant
 from support.portal import DAY, START, Club, Member, Visitor, card
+from support.privacy import Privacy
 from support.waiting import eventually
 
 SCRIPT = "<img src=x onerror=alert(1)>"
@@ -50,6 +52,7 @@ def test_configurations_and_sessions(demo: Demo) -> None:
     assert portals.list().data == []
     customer = v1.customers.create().id
     session = v1.billing_portal.sessions.create({"customer": customer, "expand": ["configuration"]})
+    assert list(sdk_types.faults(json.loads(session.last_response.body))) == []
     default = session.configuration
     assert default.is_default and default.features.subscription_cancel.mode == "at_period_end"
     assert not default.features.subscription_update.enabled
@@ -84,6 +87,9 @@ def test_configurations_and_sessions(demo: Demo) -> None:
         *("configuration.created", "session.created", "configuration.updated")
     ]
     assert events[1].data.object.url is None
+    privacy = Privacy(shop)
+    exported = privacy.objects_of(privacy.create("exports", customers=customer))
+    assert [it["url"] for it in exported if it["object"] == session.object] == [None] * 3
     v1.customers.delete(customer)
     assert "no longer available" in Visitor(session.url).words
 

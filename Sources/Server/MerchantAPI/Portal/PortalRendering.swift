@@ -50,6 +50,13 @@ extension PortalFeatures {
             writer.member("mode", cancelsAtOnce ? "immediately" : "at_period_end")
             writer.member("proration_behavior", cancelProration.rawValue)
         }
+        writer.object("subscription_pause") { writer in
+            writer.object("duration") { writer in
+                writer.words("interval_options", [])
+                writer.member("type", "indefinite")
+            }
+            writer.member("enabled", false)
+        }
         writer.object("subscription_update") { writer in
             writer.member("billing_cycle_anchor", resetsAnchor ? "now" : "unchanged")
             writer.words("default_allowed_updates", changes.map(\.rawValue))

@@ -132,6 +132,11 @@ struct ExportItem {
                 writer.element("\(method.id)", of: .paymentMethods) { $0.paymentMethod(method) }
                 guard method.mandate != nil else { return }
                 writer.element(method.id.mandateID, of: .paymentMethods) { $0.mandate(of: method) }
+            case .object(.portalSession(let session)?):
+                // An export is passed on, and must not open the portal.
+                writer.element("\(session.id)", of: session.resource) {
+                    $0.record(.portalSession(session.withoutSecrets))
+                }
             case .object(let record?):
                 guard let object = record.apiObject, let id = object.shownID else { return }
                 writer.element(id, of: object.resource) { $0.record(record) }

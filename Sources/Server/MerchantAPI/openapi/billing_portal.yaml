@@ -290,7 +290,7 @@ components:
           type: object
           additionalProperties: false
           required: [customer_update, invoice_history, payment_method_update, subscription_cancel,
-            subscription_update]
+            subscription_pause, subscription_update]
           properties:
             customer_update:
               type: object
@@ -324,6 +324,19 @@ components:
                 enabled: {type: boolean}
                 mode: {type: string, enum: [at_period_end, immediately]}
                 proration_behavior: {type: string, enum: [create_prorations, none]}
+            subscription_pause:
+              type: object
+              additionalProperties: false
+              required: [duration, enabled]
+              properties:
+                duration:
+                  type: object
+                  additionalProperties: false
+                  required: [interval_options, type]
+                  properties:
+                    interval_options: {type: array, maxItems: 0, items: {type: string}}
+                    type: {type: string, enum: [indefinite]}
+                enabled: {type: boolean}
             subscription_update:
               type: object
               additionalProperties: false
