@@ -422,7 +422,7 @@ def use_subscriptions(call: Caller) -> None:
     call("GET /v1/subscription_items", subscription=made)
     for method in ("GET", "POST", "DELETE"):
         call(f"{method} /v1/subscription_items/{{id}}", item)
-    call(f"DELETE {one}", made)
+    call(f"DELETE {one}", made, invoice_now=True)
     older = call("POST /v1/customers/{id}/subscriptions", customer, items=items)["id"]
     for method in ("GET", "POST", "DELETE"):
         call(f"{method} /v1/customers/{{id}}/subscriptions/{{part}}", customer, older)
