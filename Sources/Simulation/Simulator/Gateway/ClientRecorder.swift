@@ -109,6 +109,8 @@ package final class ClientRecorder {
         else { return nil }
         var shown: [String: PaymentModel.Snapshot] = [:]
         for item in items {
+            // The payment of a subscriber's invoice is no client's.
+            if item["metadata"]?["order"] == nil, item["customer"]?.text != nil { continue }
             guard let order = item["metadata"]?["order"]?.text,
                 let snapshot = PaymentModel.Snapshot(item)
             else { return nil }
