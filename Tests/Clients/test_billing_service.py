@@ -7,7 +7,8 @@ from typing import Any
 import pytest
 import stripe
 from support.demo import Demo
-from support.money import Merchant
+from support.hooks import hook_server
+from support.money import Merchant, operate
 from support.waiting import eventually
 
 DAY = 86_400
@@ -118,3 +119,57 @@ def test_a_deleted_customer_is_not_billed(shop: Merchant):
     shop.v1.customers.delete(buyer)
     assert shop.v1.subscriptions.retrieve(subscription).status == "canceled"
     assert shop.v1.invoices.retrieve(invoice).next_payment_attempt is None
+
+
+def test_first_deliveries_about_a_subscription_go_one_after_the_other(demo: Demo):
+    shop = Merchant(demo)
+    wanted = ["customer.subscription.created", "customer.subscription.updated", "customer.created"]
+    subscriptions = shop.v1.subscriptions
+    buyer = customer(shop)
+    with hook_server() as server:
+        secret = shop.v1.webhook_endpoints.create({"url": server.url, "enabled_events": wanted})
+        server.may_answer.clear()
+        one = subscriptions.create(daily(shop, buyer)).id
+        for mark in "ab":
+            subscriptions.update(one, {"metadata": {"mark": mark}})
+        # A later event about something else overtakes them.
+        customer(shop)
+        eventually(lambda: "customer.created" in server.types(secret.secret))
+        assert server.types(secret.secret) == [wanted[0], wanted[2]]
+        server.may_answer.set()
+        eventually(lambda: len(server.received) == 4)
+        assert [it.data.object.metadata.mark for it in server.events(secret.secret)[2:]] == list(
+            "ab"
+        )
+
+
+@pytest.mark.long
+def test_missed_days_are_billed_in_order_across_a_crash_but_not_while_closed(new_demo: Demo):
+    shop, closed = Merchant(new_demo), Merchant(new_demo)
+    buyers = [customer(shop) for _ in range(3)]
+    for buyer in buyers:
+        shop.v1.subscriptions.create(daily(shop, buyer))
+    closed.v1.subscriptions.create(daily(closed, customer(closed)))
+    operate(new_demo, "merchants", "close", closed.id)
+    operate(new_demo, "clock", "advance", "74h", "--timeout", "0s")
+    new_demo.kill_node()
+    new_demo.restart_node()
+
+    eventually(lambda: new_demo.get("/v1/balance").status == 200)
+    operate(new_demo, "clock", "advance", "0s")
+    # An attempt that the crash has interrupted is repeated after ten minutes.
+    operate(new_demo, "clock", "advance", "1h")
+    eventually(lambda: len(shop.v1.invoices.list({"status": "paid", "limit": 99}).data) == 12)
+    for buyer in buyers:
+        found = shop.v1.invoices.list({"customer": buyer}).data[::-1]
+        periods = [it.lines.data[0].period for it in found]
+        assert [it.end for it in periods[:-1]] == [it.start for it in periods[1:]]
+        assert [it.number for it in found] == sorted(it.number for it in found)
+        charges = shop.v1.charges.list({"customer": buyer})
+        assert sum(it.amount_captured for it in charges) == 4 * 700
+    operate(new_demo, "merchants", "reopen", closed.id)
+    closed.key = operate(new_demo, "keys", "create", closed.id)["secret_key"]
+    assert len(closed.at(0).invoices.list().data) == 1
+    operate(new_demo, "clock", "advance", "1d")
+    eventually(lambda: len(closed.at(0).charges.list().data) == 5)
+    new_demo.assert_reconciled()
