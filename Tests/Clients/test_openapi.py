@@ -439,10 +439,10 @@ def use_invoices(call: Caller) -> None:
         call(f"{method} {changes}/{{part}}", customer, change)
     for method in ("GET", "POST", "DELETE"):
         call(f"{method} /v1/invoiceitems/{{id}}", item)
-    preview = {"customer": customer, "invoice_items": [owing]}
-    call("POST /v1/invoices/create_preview", **preview)
-    call("GET /v1/invoices/upcoming", **preview)
-    call("GET /v1/invoices/upcoming/lines", **preview)
+    call("POST /v1/invoiceitems", customer=customer, **owing)
+    call("POST /v1/invoices/create_preview", customer=customer)
+    call("GET /v1/invoices/upcoming", customer=customer)
+    call("GET /v1/invoices/upcoming/lines", customer=customer)
 
     one = "/v1/invoices/{id}"
     paid, lost, deleted = (call("POST /v1/invoices", customer=customer)["id"] for _ in range(3))
@@ -459,7 +459,7 @@ def use_invoices(call: Caller) -> None:
     call(f"DELETE {one}", deleted)
     shown = call(f"GET {one}", paid, expand=["confirmation_secret", "payments"])
     call("GET /v1/invoice_payments/{id}", shown["payments"]["data"][0]["id"])
-    call("GET /v1/invoices", status="paid")
+    call("GET /v1/invoices", customer=customer)
     call("GET /v1/invoices/search", query="total>0")
     call("GET /v1/events", types=["invoice.paid", "invoice_payment.paid", "invoiceitem.created"])
 
