@@ -183,4 +183,4 @@ def test_every_difference_from_the_recordings_has_its_reason(demo: Demo) -> None
     assert [
         one for one in patterns if not any(explains(one, name) for name in replay.differences)
     ] == []
-    assert replay.counts == {"compared": 0, "without their objects": 0, "left out": 0}
+    assert replay.counts == {"compared": 247, "without their objects": 44, "left out": 9}
