@@ -215,6 +215,55 @@ struct TroubleTests {
         #expect(world[id].amountPaid == 1000)
     }
 
+    @Test("an invoice whose payment is canceled is held, and can be voided")
+    func canceledPayment() throws {
+        let subscription = try world.subscribe(world.price(1000))
+        world.issuer = .isSilent
+        try world.advance(days: 30, hours: 1)
+        let id = world.last.id
+        try world.report(.canceled, of: id)
+        #expect(world[id].collection == .held && world[subscription].status == .pastDue)
+        for isWrittenOff in [false, true] {
+            if isWrittenOff { try world.run(.markUncollectible(id)) }
+            try world.give(.command(.payInvoice(id, InvoiceAttempt())))
+            try world.report(.canceled, of: id)
+            #expect(world[id].collection == (isWrittenOff ? .none : .held))
+        }
+        try world.run(.voidInvoice(id))
+        #expect(world[id].voidedAt != nil && world[subscription].status == .active)
+    }
+
+    @Test("a last decline leaves a tentative invoice and its coupon to their own step")
+    func lastDeclineBesideChange() throws {
+        let id = try world.subscribe(world.price(1000))
+        (world.issuer, world.settings.retryDays) = (.isSilent, [])
+        try world.advance(days: 30, hours: 1)
+        let renewal = world.last.id
+        var update = SubscriptionUpdate()
+        update.items = [ItemChange(world.item(of: id), quantity: 5)]
+        (update.proration, update.payment) = (.alwaysInvoice, .errorIfIncomplete)
+        update.discounts = [world.coupon(percent: 10)]
+        try world.give(.command(.updateSubscription(id, update)))
+        try world.report(.failed(isFinal: false, needsAuthentication: false), of: renewal)
+        #expect(world[id].status.ended != nil)
+        #expect((world.all() as [Coupon]).map(\.redemptionCount) == [1])
+        try world.advance()
+        #expect(world.last.status == .deleted && world.attempts.count == 2)
+        #expect((world.all() as [Coupon]).map(\.redemptionCount) == [0])
+    }
+
+    @Test(
+        "a cancellation credits no renewal that it keeps from being charged",
+        arguments: [Subscription.Mode.classic, .flexible], [0, 1] as [Int64])
+    func creditOfDraft(mode: Subscription.Mode, hours: Int64) throws {
+        let id = try world.subscribe(world.price(7440), mode: mode)
+        try world.advance(days: 30, hours: hours)
+        try world.cancel(id, prorates: true, invoicesNow: true)
+        try world.advance(days: 1)
+        #expect(world.attempts.count == (hours == 0 ? 1 : 2))
+        #expect(world.billing.balance == (hours == 0 ? 0 : -7430))
+    }
+
     @Test("an adopted payment pays an invoice once", arguments: [true, false])
     func adopted(isDraft: Bool) throws {
         let id = try world.draft(1000)

@@ -49,7 +49,8 @@ struct Collecting {
             guard work.reaches(time, until: until) else { return }
             try attempt(&invoice, of: subscription, requested: nil)
         case .requested(let request):
-            guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
+            let isMoot = invoice.tentative != nil && subscription?.status.ended != nil
+            guard !work.isCustomerGone, !isOrphan, !isMoot else { return try stop(invoice) }
             try attempt(&invoice, of: subscription, requested: request)
         }
         work.put(invoice)
@@ -150,8 +151,13 @@ struct Collecting {
             } else if wasChallenged, isNew {
                 dunning.abandonChallenge(&invoice)
             }
-        case .untried, .canceled:
+        case .untried: if invoice.isRunning { try dunning.fail(&invoice, .declined) }
+        case .canceled:
             if invoice.isRunning { try dunning.fail(&invoice, .declined) }
+            // Its one payment takes no attempt any more, so only the merchant can settle it.
+            if invoice.isBeingAttempted || Timers.nextStep(of: invoice) != nil {
+                try RestoredInvoice(work: work).hold(&invoice)
+            }
         case .succeeded(let amount):
             if case .running(true, _) = invoice.collection { invoice.attemptCount += 1 }
             try TentativeInvoice(work: work).confirm(&invoice)

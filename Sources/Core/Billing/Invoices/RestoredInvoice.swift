@@ -7,7 +7,10 @@ struct RestoredInvoice {
     let work: BillingWork
 
     func hold(_ invoice: inout Invoice) throws(BillingStop) {
-        guard invoice.status == .draft || invoice.status == .open else { return }
+        guard invoice.status == .draft || invoice.status == .open else {
+            // A written-off invoice has no schedule to hold, but a request may wait for it.
+            return try Collecting(work: work).refuse(&invoice)
+        }
         if invoice.status == .draft || invoice.isRunning {
             invoice.interrupted = .held
         } else {

@@ -44,13 +44,16 @@ struct Standing {
         }
         subscription.status = .pastDue
         let ending = SubscriptionEnding(work: work)
+        // Undoing a tentative invoice changes coupons, whose lanes this payment's step lacks.
+        let isSpared = { (other: Invoice) in other.tentative != nil }
         switch isLastAttempt ? try work.settings().lastResort : .leavePastDue {
         case .leavePastDue: work.put(subscription)
-        case .cancel: try ending.end(subscription, at: work.now, reason: "payment_failed")
+        case .cancel:
+            try ending.end(subscription, at: work.now, reason: "payment_failed", sparing: isSpared)
         case .markUnpaid:
             subscription.status = .unpaid
             work.put(subscription)
-            try ending.stopInvoices(of: subscription)
+            try ending.stopInvoices(of: subscription, sparing: isSpared)
         }
     }
 

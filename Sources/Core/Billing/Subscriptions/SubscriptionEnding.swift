@@ -29,7 +29,7 @@ struct SubscriptionEnding {
         if request.prorates {
             let unused = Period(start: max(work.now, found.period.start), end: found.period.end)
             amounts = try Proration(work: work).credit(
-                found.items.map(\.number), of: &subscription, over: unused)
+                billedItems(of: found, over: unused), of: &subscription, over: unused)
         } else if !request.invoicesNow {
             for item in try pending.waiting(for: found.id, in: found.currency)
             where item.billed.isProration && item.subscription == found.id {
@@ -44,6 +44,23 @@ struct SubscriptionEnding {
             return nil
         }
         return try billRest(of: found.id, amounts, on: work.newID(.invoice), at: work.now)
+    }
+
+    /// The numbers of the items, without those whose time is only on a renewal that the payer will
+    /// never be asked for. Their credit would be a gift.
+    private func billedItems(
+        of subscription: Subscription, over span: Period
+    ) throws(BillingStop) -> [Int] {
+        let stems = subscription.items.flatMap(\.debits).compactMap { $0.line?.invoice.stem }
+        let invoices: [Invoice] = try work.all(stems)
+        let dropped = invoices.filter {
+            $0.reason == .cycle && ($0.voidedAt != nil || !$0.isAttempted && $0.paidAt == nil)
+        }
+        return subscription.items.filter { item in
+            let unused = item.debits.filter { $0.period.overlap(span).seconds > 0 }
+            return unused.isEmpty
+                || unused.contains { debit in !dropped.contains { $0.id == debit.line?.invoice } }
+        }.map(\.number)
     }
 
     /// Pending items are billed, and so is a last period whose first attempt is still to come.

@@ -73,13 +73,19 @@ struct InvoicePayment {
     func input(about payment: Payment, of invoice: Invoice, isDirected: Bool = false) async
         -> BillingInput
     {
+        var progress = CollectionProgress(payment)
         // A payment whose money a restore has adopted elsewhere ends as a duplicate.
         if payment.statusName == .canceled, invoice.takesMoney,
-            let other = await standIn(of: payment), other.amountReceived > 0
+            let other = await standIn(of: payment)
         {
-            return .adopt(invoice.id, other.id, amount: other.amountReceived)
+            if other.amountReceived > 0 {
+                return .adopt(invoice.id, other.id, amount: other.amountReceived)
+            }
+            // The invoice keeps its timer while that money may still come.
+            if [.pending, .debiting].contains(CollectionProgress(other).state) {
+                progress.state = .untried
+            }
         }
-        var progress = CollectionProgress(payment)
         progress.isDirected = isDirected
         return .payment(invoice.id, progress)
     }
