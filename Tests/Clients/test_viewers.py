@@ -121,7 +121,8 @@ def test_an_endpoint_is_no_way_to_events_that_its_caller_may_not_see(
         for program, events, needed in [
             (bare, "*", everything),
             (bare, "customer.created", {"customers:read"}),
-            (bare, "invoice.paid", {"events:read"}),
+            (bare, "quote.accepted", {"events:read"}),
+            (lister, "invoice.paid", {"invoices:write"}),
             (lister, "payment_intent.created", intents),
             (lister, "setup_intent.created", {"setup_intents:write", "payment_methods:read"}),
         ]:

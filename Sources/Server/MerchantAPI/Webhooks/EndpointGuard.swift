@@ -9,9 +9,10 @@ import Requests
 struct EndpointGuard {
     private let viewer: Viewer
     private let isExempt: Bool
+    private let hasInvoices: Bool
 
     init(_ caller: Caller, in version: ClusterVersion) {
-        viewer = caller.viewer
+        (viewer, hasInvoices) = (caller.viewer, version.supports(.billing))
         // An older key's program may depend on it. An app reaches only its own endpoints, and each
         // delivery to those is written for its consent.
         isExempt = caller.kind == .olderKey || caller.maker.app != nil && version.supports(.makers)
@@ -49,8 +50,15 @@ struct EndpointGuard {
         let intents = carried.intersection([.paymentIntents, .setupIntents])
         // An intent's last error nests the card.
         if !intents.isEmpty { read.insert(.paymentMethods) }
+        var secrets = intents
+        // An invoice's page pays it. A caller who may confirm payment intents can do that anyway.
+        if hasInvoices, types.contains(where: { $0.name.hasPrefix("invoice.") }),
+            !viewer.seesSecrets(of: .paymentIntents), !intents.contains(.paymentIntents)
+        {
+            secrets.insert(.invoices)
+        }
         let missing = APIResource.allCases.compactMap { resource -> String? in
-            if intents.contains(resource) {
+            if secrets.contains(resource) {
                 return viewer.seesSecrets(of: resource) ? nil : "\(resource.name):write"
             }
             return read.contains(resource) && !viewer.sees(resource) ? "\(resource.name):read" : nil
