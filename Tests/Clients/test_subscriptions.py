@@ -306,6 +306,13 @@ def test_a_key_sees_only_what_it_may_read(club: Club) -> None:
     assert club.refusal(f"GET {customer}/subscriptions", key=clerk)[0] == 403
     assert club(f"GET customers/{club.member()}/subscriptions", key=clerk)["data"] == []
 
+    # Keys could ask for these before there were subscriptions.
+    paths = ["subscriptions.data.latest_invoice", "discount.promotion_code"]
+    shown = club(f"GET customers/{club.member()}", key=clerk, expand=paths)
+    assert (shown["subscriptions"]["data"], shown["discount"]) == ([], None)
+    till, paths = club.key("checkout_sessions:read"), ["data.subscription", "data.invoice"]
+    assert club("GET checkout/sessions", key=till, expand=paths)["object"] == "list"
+
 
 def test_bad_input_names_its_parameter_and_makes_nothing(club: Club) -> None:
     customer, small = club.member(), {"price": club.small}

@@ -148,7 +148,7 @@ extension ObjectSchema {
         members: [
             "payment_intent": .paymentIntent, "customer": .customer, "setup_intent": .setupIntent,
             "payment_link": .paymentLink, "line_items": .list(.lineItem),
-            "subscription": .subscription, "invoice": .invoice,
+            "subscription": .subscription.ifReadable, "invoice": .invoice.ifReadable,
         ],
         leaves: """
             adaptive_pricing after_expiration branding_settings collected_information consent

@@ -143,10 +143,10 @@ extension ObjectSchema {
     static let customer: Self = Self(
         [.customers],
         members: [
-            "discount": .discount.alwaysNested, "invoice_settings": .invoiceSettings,
+            "discount": .discount.ifReadable, "invoice_settings": .invoiceSettings,
             // Older keys lack the permissions of these two, so the writer asks for them.
-            "subscriptions": .list(.subscription.alwaysNested),
-            "test_clock": .testClock.alwaysNested,
+            "subscriptions": .list(.subscription.alwaysNested.ifReadable),
+            "test_clock": .testClock.alwaysNested.ifReadable,
         ],
         leaves: """
             address cash_balance default_source invoice_credit_balance shipping sources tax tax_ids
