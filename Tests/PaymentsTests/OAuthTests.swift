@@ -56,6 +56,8 @@ private final class Row {
         }
         let older = try #require(OAuthScope("read_write")).known(in: ClusterFeature.oauth.version)
         #expect(older.spelled(as: "read_write", in: ClusterFeature.oauth.version) == "read_write")
+        #expect(older.spelled(as: "read_write", in: .newest) == "read_write")
+        #expect(older.spelled(as: "read_only", in: .newest) == older.description)
     }
 
     @Test("the requested scope of a code has a tag of its own") func requestedScope() throws {

@@ -53,9 +53,14 @@ public struct OAuthScope: Hashable, Sendable, CustomStringConvertible {
     /// Its text in a token's answer: the request's own words if they mean this very scope. Clients
     /// take other words for another grant (RFC 6749, section 3.3), and some drop the token.
     public func spelled(as requested: String?, in version: ClusterVersion) -> String {
-        guard let requested, OAuthScope(requested)?.known(in: version) == known(in: version)
-        else { return description }
-        return requested
+        guard let requested else { return description }
+        // The words for all resources keep their meaning when a later release adds some.
+        let isForAll = ["read_only", "read_write"].contains {
+            $0.utf8.elementsEqual(requested.utf8)
+        }
+        let own = grants.map { $0.resource.version }.max() ?? version
+        let meant = OAuthScope(requested)?.known(in: isForAll ? min(own, version) : version)
+        return meant == known(in: version) ? requested : description
     }
 
     public func isWithin(_ other: KeyAccess) -> Bool {
