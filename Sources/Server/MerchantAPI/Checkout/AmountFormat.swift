@@ -105,11 +105,6 @@ struct AmountFormat: Sendable {
 
     func count(_ number: Int64) -> String { grouped(String(number.magnitude)[...]) }
 
-    /// - Parameter fraction: ASCII digits; empty for a whole number.
-    func decimal(_ whole: Int64, _ fraction: Substring) -> String {
-        count(whole) + (fraction.isEmpty ? "" : point + digits(fraction))
-    }
-
     private func grouped(_ whole: Substring) -> String {
         guard whole.count >= groupsFrom else { return digits(whole) }
         var groups = [whole.suffix(3)]

@@ -127,10 +127,7 @@ struct InvoiceSheet {
     }
 
     private func percentage(_ share: Percentage) -> HTMLText {
-        var fraction = String(share.millionths % 10_000 + 10_000).dropFirst()
-        while fraction.last == "0" { fraction = fraction.dropLast() }
-        let number = layout.locale.amounts.decimal(share.millionths / 10_000, fraction)
-        return "<bdi>(\(number)%)</bdi>"
+        "<bdi>(\(layout.locale.amounts.text(share)))</bdi>"
     }
 
     private func amount(_ minorUnits: Int64) -> HTMLText {

@@ -42,7 +42,7 @@ enum PortalParameters {
             terms.flow = PortalFlow(
                 task: try parameters.flowTask(), ending: try parameters.flowEnding())
         }
-        let configuration = try parameters.optionalID("configuration", of: "configuration") {
+        let configuration = try parameters.id("configuration", of: "configuration") {
             PortalConfigurationID($0)
         }
         try parameters.finish()
@@ -160,19 +160,11 @@ extension Parameters {
 // MARK: Sessions
 
 extension Parameters {
-    fileprivate mutating func optionalID<ID>(
-        _ name: String, of kind: String, _ parse: (String) -> ID?
-    ) throws(APIError) -> ID? {
-        guard let text = try text(name) else { return nil }
-        guard let id = parse(text) else { throw .noSuch(kind, text, param: name, status: 400) }
-        return id
-    }
-
     fileprivate mutating func requiredID<ID>(
         _ name: String, of kind: String, _ parse: (String) -> ID?
     ) throws(APIError) -> ID {
-        guard let id = try optionalID(name, of: kind, parse) else { throw .missing(name) }
-        return id
+        guard let found = try id(name, of: kind, parse) else { throw .missing(name) }
+        return found
     }
 
     fileprivate mutating func flowTask() throws(APIError) -> PortalFlow.Task {
@@ -195,7 +187,7 @@ extension Parameters {
         let item = try requiredID("\(name)[id]", of: "subscription item") { text in
             SubscriptionItemID(text).flatMap { $0.subscription == id ? $0 : nil }
         }
-        let price = try optionalID("\(name)[price]", of: "price") { PriceID($0) }
+        let price = try self.id("\(name)[price]", of: "price") { PriceID($0) }
         let quantity = try integer("\(name)[quantity]")
         guard (0...PortalAccess.quantityMax).contains(quantity ?? 0) else {
             throw .invalid(

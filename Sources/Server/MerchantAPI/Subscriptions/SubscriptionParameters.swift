@@ -8,10 +8,7 @@ enum SubscriptionParameters {
     private static let invoiceItemCountMax = 20
     /// More than Stripe has types.
     private static let methodTypeCountMax = 60
-    private static let feedbacks = [
-        "customer_service", "low_quality", "missing_features", "other", "switched_service",
-        "too_complex", "too_expensive", "unused",
-    ]
+    private static let feedbacks = PortalFeatures.Reason.allCases.map(\.rawValue).sorted()
 
     // MARK: Subscriptions
 

@@ -83,7 +83,7 @@ enum SubscriptionRoutes {
         let statuses =
             try call.parameters.choice("status", of: words) ?? running + ["incomplete_expired"]
         if !statuses.isEmpty { filters.append(BillingFilter(.status, anyOf: statuses)) }
-        return try await answer(filters, url: resource.url, &call)
+        return try await resource.answer(filters, &call)
     }
 
     /// Those that have not ended. A customer without any needs neither version 23 of the cluster
@@ -98,24 +98,7 @@ enum SubscriptionRoutes {
         }
         try call.viewer.require([.subscriptions], for: "This answer")
         let filters = [BillingFilter(.customer, call.id), BillingFilter(.status, anyOf: running)]
-        return try await answer(filters, url: url, &call)
-    }
-
-    private static func answer(
-        _ filters: [BillingFilter], url: String, _ call: inout APICall
-    ) async throws(APIError) -> Answer {
-        let page = try call.parameters.page(of: BillingList(.subscription, filters), resource.name)
-        {
-            SubscriptionID($0)?.description
-        }
-        try call.parameters.finish()
-        switch try await call.reader.ask(.billing(.list(page)), requiring: .billing) {
-        case .objects(let records, let hasMore):
-            return try await call.reader.answer(
-                listing: records, url: url, hasMore: hasMore, call.expansion)
-        case .noSuchObject: throw .noSuchCursor(resource.name, isBefore: page.isBefore)
-        default: throw .unavailable
-        }
+        return try await resource.answer(filters, at: url, &call)
     }
 
     /// The subscription in an older address, below its customer.
