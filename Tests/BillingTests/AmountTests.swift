@@ -247,6 +247,13 @@ struct AmountTests {
         #expect(preview.amounts == [-90000, 270_000] && world.last.amounts == preview.amounts)
     }
 
+    @Test("a preview below the least charge has nothing due, as its invoice")
+    func smallPreview() throws {
+        try world.addItem(30)
+        let preview = try world.preview { _ in }
+        #expect(preview.total == 30 && preview.amountDue == 0)
+    }
+
     @Test("a new subscription is quoted without a customer")
     func quote() throws {
         let preview = try world.preview {

@@ -73,7 +73,7 @@ struct PropertyTests {
             #expect(preview?.lines.map(\.shape) == real?.lines.map(\.shape))
             #expect(
                 preview?.amountDue == real?.amountDue
-                    || preview?.amountDue ?? 0 < world.currency.chargeMinimum)
+            )
             try world.advance(hours: .random(in: 0..<100, using: &history.random))
             try world.advance(hours: world.last.status == .draft ? 1 : 0)
         }

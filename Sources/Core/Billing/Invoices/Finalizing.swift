@@ -55,8 +55,7 @@ struct Finalizing {
         let (balance, currency) = (CustomerBalance(work: work), invoice.currency)
         let starting = balance.amount(in: currency)
         let owed = invoice.total + starting
-        let payable = Rounding(currency).floor(min(max(0, owed), currency.chargeMaximum))
-        let due = paidBy?.amount ?? (payable < currency.chargeMinimum ? 0 : payable)
+        let due = paidBy?.amount ?? currency.payable(owed)
         let reason: CustomerTransaction.Reason =
             if owed > currency.chargeMaximum {
                 .invoiceTooLarge

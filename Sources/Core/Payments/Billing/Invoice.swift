@@ -178,7 +178,9 @@ public struct Invoice: Hashable, Sendable {
     public var discountAmount: Int64 { lines.reduce(0) { $0 + $1.discountAmount } }
     public var taxAmount: Int64 { lines.reduce(0) { $0 + $1.taxAmount } }
     public var total: Int64 { lines.reduce(0) { $0 + $1.total } }
-    public var amountDue: Int64 { finalization?.amountDue ?? max(0, total + draftBalance) }
+    public var amountDue: Int64 {
+        finalization?.amountDue ?? currency.payable(total + draftBalance)
+    }
 
     public var paidAt: Timestamp? { if case .paid(let time, _) = status { time } else { nil } }
     public var voidedAt: Timestamp? { if case .void(let time) = status { time } else { nil } }
@@ -218,6 +220,14 @@ public struct Invoice: Hashable, Sendable {
     /// Nil for a draft, and for a tentative invoice.
     public var number: String? {
         finalization.flatMap { $0.number?.text(prefix: $0.numberPrefix) }
+    }
+}
+
+extension Currency {
+    /// The part of a debt that one payment can collect. The rest stays in a customer's balance.
+    package func payable(_ owed: Int64) -> Int64 {
+        let most = Money(minorUnits: min(owed, chargeMaximum), currency: self).roundedDown
+        return most.minorUnits < chargeMinimum ? 0 : most.minorUnits
     }
 }
 
