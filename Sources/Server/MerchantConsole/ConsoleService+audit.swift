@@ -154,6 +154,7 @@ extension APIRoute {
         let address = currentAddress
         if address.hasSuffix("/refunds") { return "refund.create" }
         if address == "/v1/billing_settings" { return "billing_settings.update" }
+        if address == "/v1/invoices/create_preview" { return "invoice.preview" }
         if let verb = ["replace", "test"].first(where: { address == "/v1/radar/rules/\($0)" }) {
             return "radar.rule.\(verb)"
         }
