@@ -340,6 +340,7 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     use_privacy(call)
     use_devices(call)
     use_older_addresses(call)
+    use_checkout_subscriptions(call)
     assert call.routes == documented_routes()
     # Four kinds were retrieved above and then deleted. The tests of bank debits have mandates.
     unmet = set(COLLECTIONS) - call.ids.retrieve_all(call.demo, call.demo.key)
@@ -620,6 +621,18 @@ def use_checkout(call: Caller) -> None:
     assert len(call(f"GET {route}", expand=["data.payment_link"])["data"]) == 3
     assert len(call("GET /v1/events", types=["checkout.*", "payment_link.*"])["data"]) == 6
 
+    asking = call(f"POST {route}", mode="payment", line_items=lines, **checkout.QUESTIONS)
+    product = {"name": "Mug"}
+    price = call("POST /v1/prices", currency="usd", unit_amount=900, product_data=product)
+    lines = [{"price": price["id"], "quantity": 1}]
+    call(f"POST {route}/{{id}}", asking["id"], line_items=lines, expand=["line_items"])
+    checkout.send_form(asking["url"], **checkout.ENTRIES)
+    assert call(f"GET {route}/{{id}}", asking["id"])["collected_information"]
+    call("POST /v1/payment_links/{id}", link["id"], **checkout.QUESTIONS)
+
+
+def use_checkout_subscriptions(call: Caller) -> None:
+    route, lines = "/v1/checkout/sessions", [checkout.line(next_amount())]
     lines[0]["price_data"]["recurring"] = {"interval": "month"}
     coupon = call("POST /v1/coupons", percent_off=10, duration="forever")["id"]
     rate = call("POST /v1/tax_rates", display_name="VAT", percentage=19, inclusive=True)["id"]
@@ -633,15 +646,6 @@ def use_checkout(call: Caller) -> None:
     trial = {"trial_period_days": 7}
     link = call("POST /v1/payment_links", line_items=lines, subscription_data=trial)
     call("POST /v1/payment_links/{id}", link["id"], allow_promotion_codes=True)
-
-    asking = call(f"POST {route}", mode="payment", line_items=lines, **checkout.QUESTIONS)
-    product = {"name": "Mug"}
-    price = call("POST /v1/prices", currency="usd", unit_amount=900, product_data=product)
-    lines = [{"price": price["id"], "quantity": 1}]
-    call(f"POST {route}/{{id}}", asking["id"], line_items=lines, expand=["line_items"])
-    checkout.send_form(asking["url"], **checkout.ENTRIES)
-    assert call(f"GET {route}/{{id}}", asking["id"])["collected_information"]
-    call("POST /v1/payment_links/{id}", link["id"], **checkout.QUESTIONS)
 
 
 def use_radar(call: Caller) -> None:

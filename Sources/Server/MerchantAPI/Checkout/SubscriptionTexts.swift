@@ -150,9 +150,19 @@ struct SubscriptionTexts: Sendable {
         every: ["# כל % ימים", "# כל % שבועות", "# כל % חודשים", "# כל % שנים"])
 
     private static let hindi = SubscriptionTexts(
-        dueToday: "आज देय", subtotal: "उप-योग", discount: "छूट", included: "शामिल", balance: "खाते का बैलेंस",
-        code: "प्रोमो कोड", apply: "लागू करें", remove: "हटाएँ", badCode: "यह कोड इस ऑर्डर के लिए मान्य नहीं है।",
-        subscribe: "सदस्यता लें", subscribed: "सदस्यता शुरू हो गई", trial: "@ तक मुफ़्त ट्रायल।", then: "फिर @ से #।",
+        dueToday: "आज देय",
+        subtotal: "उप-योग",
+        discount: "छूट",
+        included: "शामिल",
+        balance: "खाते का बैलेंस",
+        code: "प्रोमो कोड",
+        apply: "लागू करें",
+        remove: "हटाएँ",
+        badCode: "यह कोड इस ऑर्डर के लिए मान्य नहीं है।",
+        subscribe: "सदस्यता लें",
+        subscribed: "सदस्यता शुरू हो गई",
+        trial: "@ तक मुफ़्त ट्रायल।",
+        then: "फिर @ से #।",
         afterDiscount: "छूट खत्म होने के बाद: #।",
         consent: "आप दुकान को सदस्यता रद्द करने तक हर अवधि का शुल्क लेने की अनुमति देते हैं।",
         each: ["# प्रति दिन", "# प्रति सप्ताह", "# प्रति माह", "# प्रति वर्ष"],
