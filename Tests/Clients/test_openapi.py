@@ -390,7 +390,7 @@ def use_billing_terms(call: Caller) -> None:
     call(f"POST {clocks}/{{id}}/advance", clock, frozen_time=1_800_000_001)
     call(f"GET {clocks}/{{id}}", clock)
     call(f"GET {clocks}")
-    call(f"DELETE {clocks}/{{id}}", clock)
+    call(f"DELETE {clocks}/{{id}}", call(f"POST {clocks}", frozen_time=0)["id"])
     call("POST /v1/billing_settings", retry_days=[1, 2], footer="Thank you")
     call("GET /v1/billing_settings")
     portals = "/v1/billing_portal/configurations"

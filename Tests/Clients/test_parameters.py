@@ -170,7 +170,7 @@ class Shop:
             }.get(address, dict)()
         now = int(time.time())
         needs: dict[str, Callable[[], Form]] = {
-            "billing_portal/configurations": lambda: {"features[invoice_history][enabled]": "true"},
+            "billing_portal/configurations": lambda: PORTAL_OFF,
             "billing_portal/sessions": lambda: {"customer": self.any("GET /v1/customers/:id")},
             "charges": lambda: SALE | SHIPPING | {"source": "tok_visa"},
             "charges/:id": lambda: SHIPPING,
@@ -203,7 +203,7 @@ class Shop:
             "payment_methods/:id/attach": lambda: {"customer": self.any("GET /v1/customers/:id")},
             "payouts": lambda: SALE,
             "plans": lambda: form("currency=usd amount=900 interval=month product[name]=Club"),
-            "prices": lambda: PRICE | {"product_data[name]": "Tea"},
+            "prices": lambda: PRICE | form("product_data[name]=Tea recurring[interval]=month"),
             "products": lambda: FEATURE | within("default_price_data", PRICE) | {"name": "Tea"},
             "products/:id": lambda: FEATURE,
             "promotion_codes": lambda: (
@@ -239,6 +239,12 @@ class Shop:
         return needs.get(address, dict)()
 
 
+PORTAL_OFF = form(
+    """features[payment_method_update][enabled]=false features[subscription_update][enabled]=false
+    features[subscription_cancel][enabled]=false
+    features[subscription_cancel][cancellation_reason][enabled]=false
+    features[subscription_cancel][cancellation_reason][options][0]=other"""
+)
 LIST = "GET /v1/radar/value_lists/:id"
 SUBSCRIPTION = "GET /v1/subscriptions/:id"
 STEM = "0a0BBBBBBBBBBBBBB"
@@ -293,8 +299,8 @@ def company(route: str, sent: str) -> Form:
         found |= within(ACCEPTANCE, form("type=online online[ip_address]=192.0.2.1"))
     if sent.startswith(PROOF):
         found |= SECURE
-    if route in ("POST /v1/prices", "POST /v1/products") and "recurring" in sent:
-        found |= {sent.rpartition("[")[0] + "[interval]": "month"}
+    if sent.startswith("default_price_data[recurring]"):
+        found |= {"default_price_data[recurring][interval]": "month"}
     if sent.startswith("after_completion["):
         kind = "redirect" if "[redirect]" in sent else "hosted_confirmation"
         found |= {"after_completion[type]": kind}
