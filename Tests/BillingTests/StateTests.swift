@@ -312,6 +312,18 @@ struct StateTests {
         #expect(world.last.total == -2000 && world.billing.balance == -2000)
     }
 
+    @Test("a payer who raises the price unbilled gets no credit for it")
+    func cancelByPayer() throws {
+        let id = try world.subscribe(world.price(3000), mode: .classic)
+        try world.advance(days: 10)
+        try world.swap(id, to: world.price(90000), .none)
+        var end = SubscriptionEnd()
+        (end.prorates, end.invoicesNow, end.creditsOnlyBilled) = (true, true, true)
+        try world.run(.cancelSubscription(id, end))
+        try world.advance(hours: 1)
+        #expect(world.billing.balance == -2000)
+    }
+
     @Test("a cancellation at the period's end collects pending prorations")
     func cancelAtEnd() throws {
         let id = try world.subscribe(world.price(1000))

@@ -52,8 +52,10 @@ struct Proration {
     }
 
     /// Credits some items for the end of the present period.
+    /// - Parameter mode: in place of the subscription's.
     func credit(
-        _ numbers: [Int], of subscription: inout Subscription, over whole: Period
+        _ numbers: [Int], of subscription: inout Subscription, over whole: Period,
+        as mode: Subscription.Mode? = nil
     ) throws(BillingStop) -> [BilledAmount] {
         guard let span = subscription.billable(whole) else { return [] }
         let (shares, rounding) = (
@@ -75,7 +77,7 @@ struct Proration {
                     return rest
                 }
             let amount: Int64
-            switch subscription.mode {
+            switch mode ?? subscription.mode {
             case .classic: amount = shares[item.number]?.credit ?? 0
             case .flexible:
                 guard !unused.isEmpty else { continue }

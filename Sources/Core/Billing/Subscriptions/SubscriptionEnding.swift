@@ -29,7 +29,8 @@ struct SubscriptionEnding {
         if request.prorates {
             let unused = Period(start: max(work.now, found.period.start), end: found.period.end)
             amounts = try Proration(work: work).credit(
-                billedItems(of: found, over: unused), of: &subscription, over: unused)
+                billedItems(of: found, over: unused), of: &subscription, over: unused,
+                as: request.creditsOnlyBilled ? .flexible : nil)
         } else if !request.invoicesNow {
             for item in try pending.waiting(for: found.id, in: found.currency)
             where item.billed.isProration && item.subscription == found.id {

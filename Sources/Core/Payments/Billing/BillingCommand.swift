@@ -36,7 +36,7 @@ public struct BillingRefusal: Error, Hashable, Sendable {
         case missing
         /// Status 402, as a card error.
         case unpaid
-        /// Another change waits for its payment. The shard answers `lockTimeout`, and stores nothing.
+        /// Another change waits for its payment. The shard answers `lockTimeout`.
         case busy
     }
 

@@ -98,6 +98,8 @@ public struct NewSubscription: Hashable, Sendable {
 public struct SubscriptionEnd: Hashable, Sendable {
     public var invoicesNow = false
     public var prorates = false
+    /// Also in classic mode. A payer could else raise the price unbilled, and have that credited.
+    public var creditsOnlyBilled = false
     public var feedback: String?
     public var comment: String?
 
@@ -221,12 +223,14 @@ extension NewSubscription: BinaryCodable {
 
 extension SubscriptionEnd: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(invoicesNow, prorates, feedback, comment)
+        writer.fields(invoicesNow, prorates, creditsOnlyBilled, feedback)
+        writer.fields(comment)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         invoicesNow = try reader.field()
         prorates = try reader.field()
+        creditsOnlyBilled = try reader.field()
         feedback = try reader.field()
         comment = try reader.field()
     }

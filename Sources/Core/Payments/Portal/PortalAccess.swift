@@ -75,7 +75,7 @@ public struct PortalAccess: Sendable {
             var end = SubscriptionEnd()
             // Time that was not paid for earns no credit.
             end.prorates = features.cancelProration != .none && one.status == .active
-            end.invoicesNow = end.prorates
+            (end.invoicesNow, end.creditsOnlyBilled) = (end.prorates, end.prorates)
             (end.feedback, end.comment) = (feedback, comment)
             return .cancelSubscription(one.id, end)
         }
