@@ -83,7 +83,9 @@ import Testing
 
     @Test func unpaidTimeEarnsNoCredit() {
         var late = subscription()
-        late.status = .pastDue
+        late.isWaiting = true
+        #expect(!allows(access(), offered, 1, of: late))
+        (late.isWaiting, late.status) = (false, .pastDue)
         #expect(!allows(access(), offered, 1, of: late))
         let prorating = access {
             ($0.cancelsAtOnce, $0.cancelProration) = (true, .createProrations)

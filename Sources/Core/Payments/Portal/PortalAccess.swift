@@ -106,7 +106,7 @@ public struct PortalAccess: Sendable {
     /// A subscription with an unpaid invoice stays as it is: a change would credit unpaid time.
     public func mayChange(_ one: Subscription) -> Bool {
         guard features.updatesSubscription, shows(one), one.items.count == 1,
-            one.cancellation == nil, one.collectionPause == nil,
+            one.cancellation == nil, one.collectionPause == nil, !one.isWaiting,
             one.status == .active || one.status == .trialing
         else { return false }
         if case .confirm(let item, _, _, _)? = task { return item.subscription == one.id }
