@@ -342,9 +342,9 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     use_older_addresses(call)
     use_checkout_subscriptions(call)
     assert call.routes == documented_routes()
-    # Four kinds were retrieved above and then deleted. The tests of bank debits have mandates.
+    # Five kinds were retrieved above and then deleted. The tests of bank debits have mandates.
     unmet = set(COLLECTIONS) - call.ids.retrieve_all(call.demo, call.demo.key)
-    assert unmet <= {"rsl", "rsli", "rule", "we", "mandate"}
+    assert unmet <= {"clock", "rsl", "rsli", "rule", "we", "mandate"}
 
 
 def use_older_addresses(call: Caller) -> None:
