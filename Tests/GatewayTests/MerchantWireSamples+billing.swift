@@ -143,7 +143,8 @@ enum BillingSamples {
                 customer, amount: Money(minorUnits: -100, currency: Samples.usd),
                 description: "Credit", WireSamples.metadata),
             .updateTransaction(
-                customer, transaction: CustomerTransactionID(stem: stem), description: .keep, .none),
+                customer, transaction: CustomerTransactionID(stem: stem), description: .keep,
+                .none),
             .changeLines(
                 invoice,
                 [

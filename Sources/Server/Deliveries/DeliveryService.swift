@@ -103,7 +103,7 @@ package actor DeliveryService: DeliveryRole {
         while !hasBegun, !shard.hasEnded { await loop.sleep(for: .milliseconds(20)) }
         for id in outboxesByOwner[invoice.owner] ?? [] {
             guard outboxes[id]?.endpoint.wants(.invoiceCreated) == true else { continue }
-            // A draft that is finalized at once, when a cluster catches up, has only just been told.
+            // When a cluster catches up, the draft's event has only just been committed.
             await read(for: id)
             while outboxes[id]?.isReading == true { await loop.sleep(for: .milliseconds(1)) }
             guard let outbox = outboxes[id] else { continue }

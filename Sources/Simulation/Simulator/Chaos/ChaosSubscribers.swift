@@ -35,11 +35,12 @@ package final class ChaosSubscribers {
 
     // MARK: Before the load
 
-    /// Their trials end after two hours, so a day's end finds each first invoice due, and no second.
+    /// Their trials end after two hours, so that each day's end finds one more invoice due.
     package func enroll() {
         guard total > 0 else { return }
         let form =
-            "currency=usd&unit_amount=\(Self.amount)&recurring[interval]=day&product_data[name]=News"
+            "currency=usd&unit_amount=\(Self.amount)&recurring[interval]=day"
+            + "&product_data[name]=News"
         send("POST", "/v1/prices", form, key: "price") { [self] price in
             guard let id = price["id"]?.text, let now = price["created"]?.integer else { return }
             for _ in 0..<Self.inFlightMax { enrollNext("items[0][price]=\(id)", from: now + 7200) }
