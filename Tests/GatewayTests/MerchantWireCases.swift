@@ -12,6 +12,7 @@ enum CommandCase: CaseIterable {
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
     case returnFromProcessor, lists, catalog, oauth, spend, device, storedCard, billing, terms
+    case portal
 
     init(_ command: MerchantCommand) {
         self =
@@ -54,6 +55,7 @@ enum CommandCase: CaseIterable {
             case .catalog: .catalog
             case .billing: .billing
             case .terms: .terms
+            case .portal: .portal
             case .oauth: .oauth
             case .spend: .spend
             case .device: .device

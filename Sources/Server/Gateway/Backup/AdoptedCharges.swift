@@ -2,8 +2,8 @@ import Cluster
 package import Payments
 import Primitives
 
-/// The adopted sales whose records name no payment, as those of ISO 8583 hosts. An invoice may claim
-/// one. Each is in two linked lists of `BackupRow.adopted` rows, oldest first. Loop only.
+/// The adopted sales whose records name no payment, as those of ISO 8583 hosts. An invoice may
+/// claim one. Each is in two linked lists of `BackupRow.adopted` rows, oldest first. Loop only.
 package struct AdoptedCharges {
     package enum List {
         case all(MerchantMode)
