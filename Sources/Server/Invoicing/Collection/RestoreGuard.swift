@@ -14,7 +14,7 @@ import Treasury
 //   --------------------------------------------------------  ---------------------------------
 //   a charge that names its payment                           follows that payment, or its stand-in
 //   a host's sale with its amount and its card's digits       claims it
-//   not all come yet, or a host's sale without a merchant     waits
+//   not all come yet, or a charge without a merchant          waits
 //   a host's sale of its merchant that no invoice claims      is held
 //   none of these                                             is charged
 //
@@ -123,7 +123,7 @@ actor RestoreGuard: LoopActor {
         return found
     }
 
-    /// Whether a host has reported a sale that waits for an operator to name its merchant. Its
+    /// Whether a counterpart has reported a charge that waits for an operator to name its merchant. Its
     /// break stays in the shard that has sent it, which may have split since.
     private func hasLinesWithoutMerchant(_ doubt: Doubt) async -> Bool {
         if let check = lineChecks[doubt.isLive], loop.now < check.at + Self.lineCheckLifetime {
@@ -132,18 +132,21 @@ actor RestoreGuard: LoopActor {
         var (breaks, group) = (await shard.replica.openBreaks(), shard.group)
         let directory = shard.place.directory
         while let parent = directory.slots.parent(of: group) {
-            let ask = ClearingAsk.breaks(areOpen: true)
-            guard
+            guard let slots = directory.slots.range(of: parent),
                 case .breaks(let more)? = await directory.shard(parent)?.ask(
-                    ask, deadline: loop.now + .seconds(10)),
+                    ClearingAsk.within(slots, .breaks(areOpen: true)),
+                    deadline: loop.now + .seconds(10)),
                 more.count < ClearingBreak.listedCountMax
             else { return true }
             (breaks, group) = (breaks + more, parent)
         }
         let hasAny = breaks.contains { found in
-            guard case .host(let line)? = found.line else { return false }
-            return line.kind == .sale && found.since >= doubt.oldestEnd
-                && shard.window[found.source]?.isLive == doubt.isLive
+            // A merchant's own account yields no charge of another, and must not hold all up.
+            guard let line = found.line, let source = shard.window[found.source] else {
+                return false
+            }
+            return !line.isRefund && found.since >= doubt.oldestEnd
+                && source.isLive == doubt.isLive && source.merchant == nil
         }
         lineChecks[doubt.isLive] = (hasAny, loop.now)
         return hasAny

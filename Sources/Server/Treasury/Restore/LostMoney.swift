@@ -308,7 +308,9 @@ struct LostMoney {
         let (source, reference) = (record.source, record.reference)
         guard let doubt = shard.window["\(source)"], !reference.isOfCheck,
             case let time = record.lines.first?.at ?? shard.clock.nextStamp(),
-            doubt.mayExplain(CivilDay(time.advanced(byMilliseconds: doubt.lead))),
+            // A simulated processor's books may be ahead by the test clock already.
+            case let isAhead = CivilDay(time) > CivilDay(shard.clock.nextStamp()).advanced(by: 1),
+            doubt.mayExplain(CivilDay(time.advanced(byMilliseconds: isAhead ? 0 : doubt.lead))),
             await treasury.attempt(reference.attempt, at: source) == nil,
             record.isCredible(before: shard.traces.use({ $0.next }))
         else { return }

@@ -83,6 +83,10 @@ private final class BillingRun: @unchecked Sendable {
         shop = BillingShop(gateway)
     }
 
+    /// Every second seed of a link changes an amount and a card in the lost time, so that no
+    /// invoice can claim a host's sales.
+    private var losesChanges: Bool { world.seed % 8 >= 4 }
+
     /// By the clock of test mode.
     private var now: Timestamp {
         world.parameters.wallStart.advanced(
@@ -96,7 +100,7 @@ private final class BillingRun: @unchecked Sendable {
         try shop.open()
         let restoreStep = Int.random(in: max(3, stepCount / 2)..<stepCount, using: &world.random)
         for step in 0..<stepCount {
-            if step == restoreStep - 2 { try shop.addDebtor() }
+            if step == restoreStep - 1 { try shop.addDebtor() }
             if step == 2 { try stayDown() }
             if step == restoreStep {
                 try restore()
@@ -108,9 +112,11 @@ private final class BillingRun: @unchecked Sendable {
         let books = try pass(days: 1)
         let checks = BillingChecks(books, original: original, of: shop, at: now)
         for name in checks.cases + shop.cases + ["link_\(link)"] { count(name) }
+        let isProven = !others.processors.isEmpty || link == .journal && !losesChanges
+        let needless = shop.released.filter { _ in isProven }.map { "P3 \($0) was held" }.sorted()
         return MoneyScenario.Verdict(
             traceHash: world.traceHash, counts: counts,
-            violations: checks.violations + world.processes.flatMap(\.haltReasons))
+            violations: checks.violations + needless + world.processes.flatMap(\.haltReasons))
     }
 
     // MARK: Days
@@ -210,7 +216,7 @@ private final class BillingRun: @unchecked Sendable {
         var adoption = SimulatedAdoption(gateway: gateway, willSend: { _ in })
         if link == .journal { adoption.journal = (gateway.link().name, sales.map(record)) }
         // Without Stripe's list at the opening, the open copy adopts its charges.
-        let isDark = link == .stripe && world.seed % 8 >= 4
+        let isDark = link == .stripe && losesChanges
         if isDark { try setDark(true) }
         guard try adoption.run() else {
             throw WorldFailure.violated("P3 the copy can never open", elapsed: world.elapsed)
@@ -224,12 +230,11 @@ private final class BillingRun: @unchecked Sendable {
     /// The original goes on without its archive.
     private func loseWork() throws {
         archive.isDown = true
-        // Every second of a link's seeds changes an amount, which no host's sale then explains.
-        if world.seed % 8 >= 4 { try shop.changeUnseen() }
+        if losesChanges { try shop.changeUnseen() }
         try setDark(false)
         try shop.payInterrupted(in: awaitRest())
         try awaitRest()
-        try shop.payDebts(in: BillingBooks(gateway, others))
+        if losesChanges { try shop.payDebts(in: BillingBooks(gateway, others)) }
         original = try awaitRest()
     }
 
@@ -246,6 +251,17 @@ private final class BillingRun: @unchecked Sendable {
                     guard case .doubts(let all) = answer else { return false }
                     return !all.contains { $0.isOpen && !$0.isBank }
                 }
+        }
+        // A line's break waits for the operator to name its merchant.
+        for found in try others.openBreaks() where link == .files && found.commands.contains(.adopt)
+        {
+            count("line_given_to_its_merchant")
+            _ = try desk.operate { [merchant = gateway.merchant] in
+                [
+                    .break(
+                        try await MoneyOperations($0).end(found.id, .adopt(merchant), note: "ours"))
+                ]
+            }
         }
         // Invoices wait for each other's claims, and then for the merchant.
         for _ in 0..<20 {

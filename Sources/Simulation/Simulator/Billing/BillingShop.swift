@@ -104,8 +104,9 @@ final class BillingShop {
     func release(_ invoice: Invoice, isCharged: Bool) {
         cases.append(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
+        let action = isCharged || !debtors.contains("\(invoice.customer)") ? "pay" : "void"
         let form = isCharged ? "paid_out_of_band=true" : ""
-        client.send("POST", "/v1/invoices/\(invoice.id)/pay", form)
+        client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
     }
 
     private func subscribe(every interval: String, _ more: String = "", card given: String? = nil) {
