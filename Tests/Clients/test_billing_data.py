@@ -1,4 +1,4 @@
-"""Billing's records in reports, exports, erasures, the lake, retention, restores and `sunny trigger`."""
+"""Billing in reports, exports, erasures, the lake, retention, restores and `sunny trigger`."""
 
 import re
 from typing import Any

@@ -39,7 +39,7 @@ DIFFERENCES = {
         payment_method.card.three_d_secure_usage payment_method.card.display_brand
         charge.payment_method_details.card.*
         charge.outcome.risk_* old:charge.outcome.seller_message""",
-    "Sunny's script runs a challenge in its own way.": "payment_intent.next_action.use_stripe_sdk.*",
+    "Sunny's script runs challenges its own way.": "payment_intent.next_action.use_stripe_sdk.*",
     "A merchant has one series of invoice numbers, and not one for each customer.": """
         invoice.number customer.invoice_prefix customer.next_invoice_sequence""",
     "Sunny makes no PDF, and copies no facts of the account into an invoice.": """

@@ -1,6 +1,6 @@
 /// Reads and writes the two forms of time that servers on the web use.
 public enum WebTime {
-    private static let months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec"
+    package static let months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec"
         .split(separator: " ")
     /// 1970 began on a Thursday.
     private static let weekdays = "Thu Fri Sat Sun Mon Tue Wed".split(separator: " ")

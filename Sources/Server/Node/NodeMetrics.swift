@@ -151,6 +151,12 @@ package actor NodeMetrics: NodePart {
             "sunny_terminals_used_percent",
             "Use of the fullest terminal pool among the shards led here.",
             by: "link", backlog.terminalPercents)
+        reportBilling(found, backlog)
+        await reportSearches(found)
+        await reportBackups(found, archiveLag: backlog.archiveLag)
+    }
+
+    private func reportBilling(_ found: MetricRegistry, _ backlog: GatewayBacklog) {
         found.report(
             "sunny_billing_overdue",
             "Live renewals and invoices that are over ten minutes late, up to 1,000 a shard.",
@@ -158,8 +164,6 @@ package actor NodeMetrics: NodePart {
         found.report(
             "sunny_invoices_held", "Invoices that a restore has held back, at the leader.",
             backlog.heldInvoiceCount)
-        await reportSearches(found)
-        await reportBackups(found, archiveLag: backlog.archiveLag)
     }
 
     private func reportSearches(_ found: MetricRegistry) async {

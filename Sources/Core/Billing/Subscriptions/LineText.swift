@@ -43,12 +43,9 @@ struct LineText {
     private var counted: String { "\(item.quantity)\(unit) × \(name)" }
     private var brief: String { item.quantity == 1 ? name : counted }
 
-    private static let months = [
-        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-    ]
-
     private func day(_ moment: Timestamp) -> String {
         let time = CivilTime(moment)
-        return "\(time.day < 10 ? "0" : "")\(time.day) \(Self.months[time.month - 1]) \(time.year)"
+        let month = WebTime.months[time.month - 1]
+        return "\(time.day < 10 ? "0" : "")\(time.day) \(month) \(time.year)"
     }
 }

@@ -26,7 +26,7 @@ public struct Aging: Sendable {
     package var followsTestClock = false
     /// Whether it stays at any age, as a record with an open header does.
     package var isUnfinished = false
-    /// The same, but only while its merchant is open and its customer exists: a claim or a contract.
+    /// The same, but only while its merchant is open and its customer exists, as for a contract.
     package var awaitsParties = false
     /// A further object that stays as long as it does.
     package var uses: IdentifierStem?
