@@ -59,6 +59,7 @@ def test_an_erasure_ends_billing_and_leaves_the_amounts(office: Office) -> None:
     footer = {"footer": "Erasmus_footer"}
     customer = payer(office, name="Erasmus_name", invoice_settings=footer)
     subscription = office.subscribe(customer, description="Erasmus_subscription")["id"]
+    office(f"POST customers/{customer}/tax_ids", type="eu_vat", value="Erasmus_vat")
     owed = office.act(office.draft(900, customer=customer), "finalize")
     draft = office.draft(customer=customer, auto_advance=True, description="Erasmus_draft")
     lines = [{"amount": 100, "description": f"Erasmus_line{it}"} for it in range(11)]
@@ -71,6 +72,7 @@ def test_an_erasure_ends_billing_and_leaves_the_amounts(office: Office) -> None:
     objects = privacy.objects_of(privacy.create("exports", customers=customer))
     own = str([it for it in objects if it["object"] != "event"])
     places = ["name", "footer", "subscription", "draft", "line0", "line10", "item", "balance"]
+    places.append("vat")
     assert [it for it in places if f"Erasmus_{it}" not in own] == []
 
     hold = ["compliance", "holds", "place", customer, "--matter", "case-18"]

@@ -147,6 +147,56 @@ def test_a_session_charges_what_its_page_shows_and_subscribes_once(v1: Any) -> N
     assert told["invoice.paid"].number == invoice.number
 
 
+def once(v1: Any, discount: dict[str, str], *items: Any, **changes: Any) -> Any:
+    order = {"mode": "payment", "line_items": list(items), "discounts": [discount]}
+    return v1.checkout.sessions.create(order | changes)
+
+
+def test_a_single_payment_charges_its_discounted_total_and_redeems_once(v1: Any) -> None:
+    coupon = v1.coupons.create({"amount_off": 500, "currency": "usd", "max_redemptions": 1}).id
+    customer = v1.customers.create({"balance": -300}).id
+    session, late = (
+        once(v1, {"coupon": coupon}, line(1000), line(500), customer=customer) for _ in range(2)
+    )
+    assert (session.mode, session.amount_subtotal, session.amount_total) == ("payment", 1500, 1000)
+    assert (session.total_details.amount_discount, session.discounts[0].coupon) == (500, coupon)
+    assert re.search(r"Total \$10\.00 .*\$15\.00.*Discount.*\u2212\$5\.00", words(session.url))
+
+    send_form(session.url, DECLINED)
+    assert v1.coupons.retrieve(coupon).times_redeemed == 0
+    form, late_form = new_form(session.url), new_form(late.url)
+    with ThreadPoolExecutor(3) as pool:
+        list(pool.map(lambda _: send_form(session.url, form), range(3)))
+    after = completed(v1, session.url)
+    assert (after.payment_status, after.subscription, after.invoice) == ("paid", None, None)
+    assert [it.amount_total for it in after.line_items] == [667, 333]
+    assert v1.payment_intents.retrieve(after.payment_intent).amount_received == 1000
+    assert "Payment received" in shown(session.url)
+
+    send_form(late.url, late_form)
+    v1.checkout.sessions.expire(late.id)
+    assert charged(v1, customer) == [1000] and after.customer.balance == -300
+    assert v1.coupons.retrieve(coupon).times_redeemed == 1
+
+
+def test_a_single_payment_takes_a_code_down_to_zero_and_refuses_what_cannot_apply(v1: Any) -> None:
+    free = code(v1, {"percent_off": 100})
+    session = once(v1, {"promotion_code": free.id}, line(900))
+    send_form(session.url, new_form(session.url))
+    assert completed(v1, session.url).payment_status == "no_payment_required"
+    assert v1.promotion_codes.retrieve(free.id).times_redeemed == 1
+
+    first = code(v1, restrictions={"first_time_transaction": True})
+    for discount, said in [
+        ({"coupon": "none"}, "No such coupon"),
+        ({"coupon": v1.coupons.create({"amount_off": 899, "currency": "usd"}).id}, "smallest"),
+        ({"coupon": v1.coupons.create({"amount_off": 100, "currency": "eur"}).id}, "is in eur"),
+        ({"promotion_code": first.id}, "only to subscriptions"),
+    ]:
+        with pytest.raises(stripe.InvalidRequestError, match=said):
+            once(v1, discount, line(900))
+
+
 def test_a_trial_saves_the_card_that_pays_its_renewal(v1: Any) -> None:
     clock, customer = on_clock(v1)
     session = sell(v1, customer=customer, subscription_data={"trial_period_days": 7})
@@ -298,7 +348,6 @@ def test_bad_orders_are_refused_by_name(v1: Any) -> None:
         ({"subscription_data": {"billing_cycle_anchor": now - DAY}}, "in the future"),
         ({"subscription_data": {"transfer_data": {"destination": "x"}}}, "transfer_data"),
         ({"payment_intent_data": {"description": "x"}}, "subscription mode"),
-        ({"mode": "payment", "line_items": [line(500)], "discounts": [{"coupon": gone}]}, "Only"),
     ]:
         with pytest.raises(stripe.InvalidRequestError, match=said):
             sell(v1, price, **changes)

@@ -44,6 +44,8 @@ PARAMETERS = {
     "POST /v1/customers/:id/subscriptions": "plan={prices}",
     "POST /v1/test_helpers/test_clocks/:id/advance": "frozen_time=1800000001",
     "POST /v1/customers/:id/balance_transactions": "amount=1&currency=usd",
+    "POST /v1/customers/:id/sources": "source=tok_visa",
+    "POST /v1/customers/:id/tax_ids": "type=eu_vat&value=DE1",
     "POST /v1/invoices/:id/add_lines": "lines[0][amount]=1",
     "POST /v1/invoices/:id/update_lines": "lines[0][id]={lines}",
     "POST /v1/invoices/:id/remove_lines": "lines[0][id]={lines}&lines[0][behavior]=delete",
@@ -98,7 +100,7 @@ KINDS = {
     "checkout_sessions": "checkout.session item",
     "coupons": "coupon",
     "customer_portal": "billing_portal.configuration billing_portal.session",
-    "customers": "customer_balance_transaction customer",
+    "customers": "card tax_id customer_balance_transaction customer",
     "devices": "device device_sale",
     "disputes": "dispute",
     "events": "event",
@@ -207,6 +209,7 @@ class Shop(Merchant):
         clock = v1.test_helpers.test_clocks.create({"frozen_time": 1_800_000_000})
         invoice = v1.invoices.retrieve(subscription.latest_invoice, {"expand": ["payments"]})
         owing = {"amount": 900, "currency": "usd"}
+        vat, source = {"type": "eu_vat", "value": "DE123456789"}, {"source": "tok_visa"}
         portal = v1.billing_portal.sessions.create({"customer": member}).configuration
         device = Device(self.demo.base, self.key)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
@@ -242,6 +245,8 @@ class Shop(Merchant):
             "invoice_payments": invoice.payments.data[0].id,
             "invoiceitems": v1.invoice_items.create({"customer": member, **owing}).id,
             "own_balance": v1.customers.balance_transactions.create(objects.customer, owing).id,
+            "tax_ids": v1.customers.tax_ids.create(objects.customer, vat).id,
+            "sources": v1.customers.payment_sources.create(objects.customer, source).id,
             "checkout/sessions": session,
             "payment_pages": session,
             "products": objects.product,

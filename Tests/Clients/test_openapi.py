@@ -268,6 +268,14 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
         assert call(f"GET /v1/customers/{{id}}/{name}", customer)["data"] == []
     paths = ["invoice_settings.default_payment_method", "sources", "subscriptions", "tax_ids"]
     call("GET /v1/customers/{id}", customer, expand=paths)
+    legacy, vat = call("POST /v1/customers")["id"], {"type": "eu_vat", "value": "DE123456789"}
+    for name, sent in {"sources": {"source": "tok_visa"}, "tax_ids": vat}.items():
+        parts = f"/v1/customers/{{id}}/{name}"
+        part = call(f"POST {parts}", legacy, **sent)
+        assert call(f"GET {parts}", legacy)["data"] == [part]
+        assert call(f"GET {parts}/{{part}}", legacy, part["id"]) == part
+        call("GET /v1/customers/{id}", legacy, expand=[name, "default_source"])
+        call(f"DELETE {parts}/{{part}}", legacy, part["id"])
 
     payment = call(
         "POST /v1/payment_intents",

@@ -128,6 +128,9 @@ class Shop:
             customer = self.made("customers")["id"]
             change = self.send("POST /v1/customers/:id/balance_transactions", SALE, customer)
             return f"{customer} {change.json['id']}"
+        if verb in ("/sources/:part", "/tax_ids/:part"):
+            customer, at = self.made("customers")["id"], f"POST /v1/customers/:id{verb[:-6]}"
+            return f"{customer} {self.send(at, self.least(at), customer).json['id']}"
         if verb == "/attach":
             return "pm_card_visa"
         return makers.get(collection, lambda: self.made(collection)["id"])()
@@ -137,7 +140,7 @@ class Shop:
         collection = route.split("/v1/")[1].partition("/:id")[0]
         if ":id" not in route:
             return ""
-        if route.endswith("/balance_transactions/:part"):
+        if route.endswith(("/balance_transactions/:part", "/sources/:part", "/tax_ids/:part")):
             return self.new(route)
         if prefix := UNMADE.get(collection):
             return prefix
@@ -184,6 +187,8 @@ class Shop:
                 "components[payment_element][enabled]": "true",
             },
             "customers/:id/balance_transactions": lambda: SALE,
+            "customers/:id/sources": lambda: {"source": "tok_visa"},
+            "customers/:id/tax_ids": lambda: {"type": "eu_vat", "value": f"DE{next(self.numbers)}"},
             "invoiceitems": lambda: SALE | {"customer": self.any("GET /v1/customers/:id")},
             "invoices": lambda: {"customer": self.any("GET /v1/customers/:id")},
             "invoices/:id/add_lines": lambda: {"lines[0][amount]": "1000"},

@@ -12,7 +12,7 @@ enum CommandCase: CaseIterable {
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
     case returnFromProcessor, lists, catalog, oauth, spend, device, storedCard, billing, terms
-    case portal
+    case portal, addSource
 
     init(_ command: MerchantCommand) {
         self =
@@ -43,6 +43,7 @@ enum CommandCase: CaseIterable {
             case .updateCustomer: .updateCustomer
             case .edit: .edit
             case .attachMethod: .attachMethod
+            case .addSource: .addSource
             case .detachMethod: .detachMethod
             case .storedCard: .storedCard
             case .resendEvent: .resendEvent
@@ -74,7 +75,8 @@ enum SourceCase: CaseIterable {
         case .confirmPayment(_, let method, _), .updatePayment(_, _, let method),
             .object(.createCustomer(_, let method)):
             self.init(method)
-        case .object(.attachMethod(let method, _)): self.init(method)
+        case .object(.attachMethod(let method, _)), .object(.addSource(let method, _)):
+            self.init(method)
         case .object(.setUp(let order)): self.init(order.method)
         case .createPaymentMethod, .incrementPayment, .capturePayment, .cancelPayment,
             .createRefund, .cancelRefund, .updateRefund, .object, .authenticatePayment,

@@ -171,7 +171,11 @@ extension WireSamples {
     static let billingCommands: [(name: String, command: MerchantCommand)] = {
         var update = CustomerUpdate()
         (update.billing.balance, update.billing.discount) = (-100, .set(.coupon(id: "SPRING")))
-        return BillingSamples.commands.map { ("billing", .object(.billing($0))) }
+        update.billing.addedTaxID = CustomerTaxID.Number(type: "eu_vat", value: "DE123456789")
+        let source = ObjectCommand.addSource(
+            .stored(Samples.method.id), to: BillingSamples.customer)
+        let own: [(name: String, command: MerchantCommand)] = [("addSource", .object(source))]
+        return own + BillingSamples.commands.map { ("billing", .object(.billing($0))) }
             + BillingSamples.termsCommands.map { ("terms", .object(.terms($0))) }
             + PortalSamples.commands.map { ("portal", .object(.portal($0))) }
             + [("updateCustomer-billing", .object(.updateCustomer(customer.id, update)))]

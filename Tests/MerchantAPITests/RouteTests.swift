@@ -83,11 +83,17 @@ struct RouteTests {
         DELETE /v1/customers/:id                              customers            customers 1
         GET /v1/customers/:id/payment_methods                 customers            read      1
         GET /v1/customers/:id/payment_methods/:part           customers            read      1
-        GET /v1/customers/:id/sources                         customers            read      1
         GET /v1/customers/:id/subscriptions                   customers            read      1
         GET /v1/customers/:id/discount                        customers            read      23
         DELETE /v1/customers/:id/discount                     customers            customers 23
+        POST /v1/customers/:id/sources                        customers            develop   23
+        GET /v1/customers/:id/sources                         customers            read      1
+        GET /v1/customers/:id/sources/:part                   customers            read      23
+        DELETE /v1/customers/:id/sources/:part                customers            customers 23
+        POST /v1/customers/:id/tax_ids                        customers            customers 23
         GET /v1/customers/:id/tax_ids                         customers            read      1
+        GET /v1/customers/:id/tax_ids/:part                   customers            read      23
+        DELETE /v1/customers/:id/tax_ids/:part                customers            customers 23
         POST /v1/customer_sessions                            customers            develop   10
         GET /v1/publishable_keys                              account              develop   10
         POST /v1/checkout/sessions                            checkout_sessions    develop   7

@@ -19,6 +19,8 @@ extension APIRoute {
         CustomerTransactionRoutes.all,
         SetupRoutes.all,
         CustomerRoutes.all,
+        SourceRoutes.all,
+        TaxIDRoutes.all,
         CustomerSessionRoutes.all,
         PublishableKeyRoutes.all,
         CheckoutRoutes.all,

@@ -62,7 +62,8 @@ extension MerchantCommand {
         case .confirmPayment(_, let method, _), .updatePayment(_, _, let method),
             .object(.createCustomer(_, let method)):
             method?.newMethod
-        case .object(.attachMethod(let method, _)): method.newMethod
+        case .object(.attachMethod(let method, _)), .object(.addSource(let method, _)):
+            method.newMethod
         case .object(.setUp(let order)): order.method?.newMethod
         case .object(.checkout(.pay(_, let card))): card
         case .object(.storedCard(.addNumber(let number))): number

@@ -25,7 +25,7 @@ enum LineTotals {
         }
     }
 
-    private static func shares(
+    static func shares(
         of coupon: Coupon, _ amounts: [Int64], _ currency: Currency
     ) -> [Int64] {
         let rounding = Rounding(currency)

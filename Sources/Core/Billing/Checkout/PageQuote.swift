@@ -7,8 +7,9 @@ struct PageQuote {
     let terms: CheckoutTerms
 
     func quote(code: PromotionCodeID?) throws(BillingStop) -> SubscriptionQuote {
-        guard let order = terms.subscription else { throw .missing(param: "items") }
+        guard let order = terms.quoted else { throw .missing(param: "items") }
         if let id = terms.customer { try work.openExisting(id) } else { work.openWithoutCustomer() }
+        if order.isSinglePayment { return try singlePayment(with: order.discount) }
         work.keepOnSale(order)
         let start = SubscriptionStart(work: work, takesPendingItems: false)
         try start.checkCount()
@@ -25,12 +26,7 @@ struct PageQuote {
             quote.due = invoice.amountDue
             add(invoice, of: order, to: &quote)
         }
-        if let discount = work.redeemed.first {
-            (quote.coupon, quote.promotionCode) = (discount.coupon, discount.promotionCode)
-            let codes: [PromotionCode] = try work.all(
-                [discount.promotionCode?.stem].compactMap { $0 })
-            quote.code = codes.first?.code
-        }
+        try noteRedemption(in: &quote)
         guard let subscription = try work.subscription(id) else { return quote }
         (quote.hasTrial, quote.renewal) = (subscription.trial != nil, subscription.period.end)
         let discounts = Discounts(work: work)
@@ -41,6 +37,53 @@ struct PageQuote {
         quote.renewalTotal = try total(of: subscription, with: next)
         quote.lastingTotal = try total(of: subscription, with: lasting.filter(lasts))
         return quote
+    }
+
+    /// No invoice follows, so the customer's balance and own discount take no part.
+    private func singlePayment(with source: DiscountSource?) throws(BillingStop)
+        -> SubscriptionQuote
+    {
+        guard let source, let currency = terms.currency else { throw .missing(param: "coupon") }
+        let items = terms.items
+        let holder = Discounts.Holder(
+            currency: currency, subtotal: items.reduce(0) { $0 + $1.amount })
+        _ = try Discounts(work: work).resolve([source], keeping: [], for: holder)
+        var quote = SubscriptionQuote()
+        guard try noteRedemption(in: &quote)?.isForFirstPurchase != true else {
+            // Only invoices tell a customer's billing that it has paid.
+            throw .invalid(
+                "A promotion code for first purchases applies only to subscriptions.",
+                param: "promotion_code")
+        }
+        guard let coupon = quote.coupon else { throw .missing(param: "coupon") }
+        let covered = items.map { item -> Int64 in
+            let isNamed = item.stored.map { coupon.products.contains($0.product) } ?? false
+            return coupon.products.isEmpty || isNamed ? item.amount : 0
+        }
+        for (item, share) in zip(items, LineTotals.shares(of: coupon, covered, currency)) {
+            var line = SubscriptionQuote.Line()
+            (line.amount, line.discount, line.total) = (item.amount, share, item.amount - share)
+            quote.lines.append(line)
+        }
+        quote.due = quote.total
+        guard quote.due == 0 || quote.due >= currency.chargeMinimum else {
+            throw .invalid(
+                "The total after the discount is below the smallest amount that can be charged.",
+                code: "amount_too_small")
+        }
+        return quote
+    }
+
+    /// Returns the promotion code, if the redemption had one.
+    @discardableResult
+    private func noteRedemption(in quote: inout SubscriptionQuote) throws(BillingStop)
+        -> PromotionCode?
+    {
+        guard let discount = work.redeemed.first else { return nil }
+        (quote.coupon, quote.promotionCode) = (discount.coupon, discount.promotionCode)
+        let codes: [PromotionCode] = try work.all([discount.promotionCode?.stem].compactMap { $0 })
+        quote.code = codes.first?.code
+        return codes.first
     }
 
     private func add(

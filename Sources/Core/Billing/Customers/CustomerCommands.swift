@@ -13,6 +13,18 @@ struct CustomerCommands {
         work.billing.taxExemption = update.taxExemption ?? work.billing.taxExemption
         work.billing.footer = update.footer.applied(to: work.billing.footer)
         work.billing.customFields = update.customFields ?? work.billing.customFields
+        if let number = update.addedTaxID { try add(number) }
+        if let id = update.deletedTaxID {
+            guard let place = work.billing.taxIDs.firstIndex(where: { $0.id == id }) else {
+                throw .noSuch("tax id", id)
+            }
+            work.billing.taxIDs.remove(at: place)
+        }
+        if update.choosesSource, let id = work.billing.chosenSource,
+            !work.billing.sources.contains(id)
+        {
+            throw .noSuch("source", "card_\(id.stem.text)", param: "default_source")
+        }
         if let balance = update.balance, balance != work.billing.balance {
             let currency = work.billing.currency ?? CustomerBalance.defaultCurrency
             try BillingBounds.check(amount: balance, in: currency, param: "balance")
@@ -26,6 +38,22 @@ struct CustomerCommands {
                 for: Discounts.Holder(currency: work.billing.currency)
             ).first
         }
+    }
+
+    private func add(_ number: CustomerTaxID.Number) throws(BillingStop) {
+        let known = work.billing.taxIDs
+        guard !known.contains(where: { $0.number == number }) else {
+            throw .invalid(
+                "The customer has this tax id already.", code: "resource_already_exists",
+                param: "value")
+        }
+        guard known.count < CustomerTaxID.countMax else {
+            throw .invalid("A customer can have up to \(CustomerTaxID.countMax) tax ids.")
+        }
+        var id: ObjectID<CustomerTaxIDKind>
+        // It has no row, by which an id from an earlier use of the key would be noticed.
+        repeat { id = work.newID(nil) } while known.contains { $0.id == id }
+        work.billing.taxIDs.append(CustomerTaxID(id: id, created: work.now, number: number))
     }
 
     private func join(_ id: TestClockID) throws(BillingStop) {

@@ -30,6 +30,7 @@ struct Drafting {
         if let details = work.customer?.details, !invoice.isErased {
             (invoice.recipient, invoice.shipping) = (details.contact, details.shipping)
             invoice.taxExemption = work.billing.taxExemption
+            invoice.taxIDs = work.billing.taxIDs.map(\.number)
             invoice.draftBalance = CustomerBalance(work: work).amount(in: invoice.currency)
         }
         LineTotals.compute(&invoice)

@@ -33,7 +33,7 @@ public enum APIChange: CaseIterable, Sendable {
     public var before: String {
         switch self {
         case .customerLists:
-            "A customer has its `subscriptions`, and the empty lists `sources` and `tax_ids`."
+            "A customer has its `sources`, `subscriptions` and `tax_ids`."
         case .displayItems: "A session has its lines in `display_items`, with the type `custom`."
         case .authenticationFlags:
             "A charge's `three_d_secure` has `authenticated` and `succeeded`."

@@ -28,11 +28,19 @@ public struct CustomerBilling: Hashable, Sendable {
     /// The `created` of its newest object on a test clock. The next gets a later millisecond, which
     /// keeps lists in order while the time stands still.
     public var lastCreated: Timestamp?
+    /// Oldest first.
+    public var taxIDs: [CustomerTaxID] = []
+    /// The cards that were attached as sources, oldest first.
+    public var sources: [PaymentMethodID] = []
+    /// The source that last became the default, which another card may have replaced since.
+    public var chosenSource: PaymentMethodID?
 
     public init() {}
 
     /// As Stripe allows.
     public static let subscriptionCountMax = 500
+    /// A customer that is shown whole reads all of them.
+    public static let sourceCountMax = 10
 }
 
 /// The parameters of a customer that belong to billing.
@@ -44,6 +52,10 @@ public struct CustomerBillingUpdate: Hashable, Sendable {
     public var customFields: Metadata?
     /// Only for a new customer.
     public var testClock: TestClockID?
+    public var addedTaxID: CustomerTaxID.Number?
+    public var deletedTaxID: ObjectID<CustomerTaxIDKind>?
+    /// Whether the update's default method is named as `default_source`.
+    public var choosesSource = false
 
     public init() {}
 }
@@ -55,7 +67,7 @@ extension CustomerBilling: BinaryCodable {
         writer.fields(currency, balance, isDelinquent, hasPaid)
         writer.fields(discount, taxExemption, footer, customFields)
         writer.fields(testClock, subscriptions, pendingItems, invoices)
-        writer.fields(lastCreated)
+        writer.fields(lastCreated, taxIDs, sources, chosenSource)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -72,13 +84,17 @@ extension CustomerBilling: BinaryCodable {
         pendingItems = try reader.field()
         invoices = try reader.field()
         lastCreated = try reader.field()
+        taxIDs = try reader.field()
+        sources = try reader.field()
+        chosenSource = try reader.field()
     }
 }
 
 extension CustomerBillingUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(balance, discount, taxExemption, footer)
-        writer.fields(customFields, testClock)
+        writer.fields(customFields, testClock, addedTaxID, deletedTaxID)
+        writer.fields(choosesSource)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -88,5 +104,8 @@ extension CustomerBillingUpdate: BinaryCodable {
         footer = try reader.field()
         customFields = try reader.field()
         testClock = try reader.field()
+        addedTaxID = try reader.field()
+        deletedTaxID = try reader.field()
+        choosesSource = try reader.field()
     }
 }

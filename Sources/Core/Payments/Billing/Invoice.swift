@@ -152,6 +152,7 @@ public struct Invoice: Hashable, Sendable {
     public var recipient = BillingDetails()
     public var shipping: BillingDetails?
     public var taxExemption = CustomerBilling.TaxExemption.none
+    public var taxIDs: [CustomerTaxID.Number] = []
     public var description: String?
     public var footer: String?
     public var statementDescriptor: String?
@@ -278,7 +279,7 @@ extension Invoice: StoredRecord {
         var copy = self
         (copy.recipient, copy.shipping, copy.isErased) = (BillingDetails(), nil, true)
         (copy.description, copy.footer, copy.customFields) = (nil, nil, [])
-        (copy.metadata, copy.subscriptionMetadata) = ([], [])
+        (copy.metadata, copy.subscriptionMetadata, copy.taxIDs) = ([], [], [])
         copy.tentative?.later = tentative?.later?.erased
         for place in lines.indices { copy.lines[place].billed = lines[place].billed.erased }
         return copy
@@ -304,6 +305,7 @@ extension Invoice: StoredRecord {
             metadata
         ).with(recipient.texts, under: "customer")
             .with(shipping?.texts, under: "customer_shipping")
+            .with("customer_tax_ids", taxIDs.map { $0.value })
     }
 }
 
@@ -322,6 +324,7 @@ extension Invoice: BinaryCodable {
         writer.fields(refusedMethod, defaultMethod, markedUncollectible, recipient)
         writer.fields(shipping, taxExemption, description, footer)
         writer.fields(statementDescriptor, customFields, metadata, isErased)
+        writer.fields(taxIDs)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -369,6 +372,7 @@ extension Invoice: BinaryCodable {
         customFields = try reader.field()
         metadata = try reader.field()
         isErased = try reader.field()
+        taxIDs = try reader.field()
     }
 }
 

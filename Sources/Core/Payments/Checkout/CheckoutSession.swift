@@ -291,7 +291,7 @@ public struct CheckoutSession: Hashable, Sendable {
 
     /// The reason why its lines cannot change: a customer may have agreed to their sum.
     public func refusalOfNewLines(_ progress: CheckoutProgress) -> CheckoutRefusal? {
-        guard status == .open, terms.payment != nil, terms.subscription == nil else {
+        guard status == .open, terms.payment != nil, terms.quoted == nil else {
             return .notOpen
         }
         switch progress {
@@ -391,7 +391,7 @@ public struct CheckoutSession: Hashable, Sendable {
         if case .complete = status { terms.subscription?.agreement } else { nil }
     }
 
-    /// The same version, with the present amounts of its subscription.
+    /// The same version, with the amounts of a quote.
     public func showing(_ quote: SubscriptionQuote) -> CheckoutSession {
         var copy = self
         copy.terms = terms.with(quote)
@@ -405,7 +405,7 @@ public struct CheckoutSession: Hashable, Sendable {
         _ quote: SubscriptionQuote, _ agreement: SubscriptionOrder.Agreement, isNew: Bool = false
     ) -> CheckoutSession {
         var next = showing(quote)
-        next.terms.subscription?.agreement = agreement
+        next.terms.quoted?.agreement = agreement
         next.terms.revision += 1
         if !isNew { next.version += 1 }
         return next
@@ -422,7 +422,7 @@ public struct CheckoutSession: Hashable, Sendable {
 
     /// The time at which it expires, gives a redemption back, or gets its subscription.
     private var due: Timestamp? {
-        let heldUntil = terms.subscription?.agreement?.heldUntil
+        let heldUntil = terms.quoted?.agreement?.heldUntil
         switch status {
         case .open: return min(expires, heldUntil ?? expires)
         case .subscribing(let since, _): return since

@@ -99,12 +99,17 @@ public struct CheckoutTerms: Hashable, Sendable {
     public var methods: MethodTerms?
     /// The parameter `customer_update`. From version 18 on.
     public var updatedParts: [CustomerPart] = []
-    /// From version 23 on.
-    public var subscription: SubscriptionOrder?
+    /// Set where billing quotes the amount, and a form has to agree to it. From version 23 on.
+    public var quoted: SubscriptionOrder?
 
     public init(_ purpose: Purpose, origin: String) {
         self.purpose = purpose
         self.origin = origin
+    }
+
+    public var subscription: SubscriptionOrder? {
+        get { quoted?.isSinglePayment == true ? nil : quoted }
+        set { if quoted?.isSinglePayment != true { quoted = newValue } }
     }
 
     /// Nil for a setup, also for that of a subscription that costs nothing yet.
@@ -137,11 +142,11 @@ public struct CheckoutTerms: Hashable, Sendable {
         with(order.items, costing: order.total)
     }
 
-    /// The terms of a subscription, with a payment of the amount that the quote makes due.
+    /// The terms with a payment of the amount that the quote makes due.
     public func with(_ quote: SubscriptionQuote) -> CheckoutTerms {
         guard let currency else { return self }
         var next = with(items, costing: Money(minorUnits: quote.due, currency: currency))
-        next.subscription?.quote = quote
+        next.quoted?.quote = quote
         return next
     }
 
@@ -165,7 +170,7 @@ public struct CheckoutTerms: Hashable, Sendable {
         copy.submit = submit
         copy.startsIntent = startsIntent
         copy.methods = methods
-        copy.subscription = subscription?.erased
+        copy.quoted = quoted?.erased
         return copy
     }
 }
@@ -232,7 +237,7 @@ extension LineItem: BinaryCodable {
 
 extension CheckoutTerms: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeBillingPrefix(subscription)
+        writer.writeBillingPrefix(quoted)
         writer.writeShopPrefix(updatedParts.isEmpty ? nil : updatedParts)
         writer.writeRegionalPrefix(methods)
         if hasDetails { writer.fields(ByteWriter.checkoutDetailsTag) }
@@ -251,7 +256,7 @@ extension CheckoutTerms: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        subscription = try reader.readBillingPrefix(SubscriptionOrder.self)
+        quoted = try reader.readBillingPrefix(SubscriptionOrder.self)
         updatedParts = try reader.readShopPrefix([CustomerPart].self) ?? []
         methods = try reader.readRegionalPrefix(MethodTerms.self)
         let hasDetails = reader.hasCheckoutDetails()
@@ -273,7 +278,7 @@ extension CheckoutTerms: BinaryCodable {
         cancelURL = try reader.field()
         confirmation = try reader.field()
         origin = try reader.field()
-        let counts = subscription.map { [$0.lines.count, $0.quote.lines.count] } ?? []
+        let counts = [subscription?.lines.count, quoted?.quote.lines.count].compactMap { $0 }
         guard items.count <= LineItem.countMax, payment?.metadata.isWithinLimits ?? true,
             counts.allSatisfy({ $0 == items.count })
         else {

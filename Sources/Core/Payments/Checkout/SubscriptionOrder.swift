@@ -1,6 +1,7 @@
 public import Primitives
 
-/// The subscription that a session or a link sells. From version 23 of the cluster on.
+/// The subscription that a session or a link sells, or the discount of a session's single payment.
+/// From version 23 of the cluster on.
 public struct SubscriptionOrder: Hashable, Sendable {
     /// The part of a line that billing needs, at the same place as its `LineItem`.
     public struct Line: Hashable, Sendable {
@@ -55,9 +56,16 @@ public struct SubscriptionOrder: Hashable, Sendable {
     /// As of the creation, and then of the last form.
     public var quote = SubscriptionQuote()
     public var agreement: Agreement?
+    /// Such an order has only its discount, its quote and the hold of its agreement.
+    public private(set) var isSinglePayment = false
 
     public init(mode: Subscription.Mode) {
         self.mode = mode
+    }
+
+    public init(singlePaymentWith discount: DiscountSource) {
+        self.init(mode: .classic)
+        (self.discount, isSinglePayment) = (discount, true)
     }
 
     /// All recurring lines have the same.
@@ -156,6 +164,7 @@ extension SubscriptionOrder: BinaryCodable {
         writer.fields(takesTrialFromPrice, trialEnding, anchor, prorates)
         writer.fields(taxRates, description, metadata, discount)
         writer.fields(allowsCodes, alwaysSavesMethod, quote, agreement)
+        writer.fields(isSinglePayment)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -175,6 +184,7 @@ extension SubscriptionOrder: BinaryCodable {
         alwaysSavesMethod = try reader.field()
         quote = try reader.field()
         agreement = try reader.field()
+        isSinglePayment = try reader.field()
     }
 }
 

@@ -22,6 +22,11 @@ public struct Customer: Hashable, Sendable {
         public var billing = CustomerBilling()
 
         public init() {}
+
+        /// The default method, where it was chosen as a source.
+        public var defaultSource: PaymentMethodID? {
+            defaultMethod == billing.chosenSource ? defaultMethod : nil
+        }
     }
 
     public init(
@@ -82,7 +87,11 @@ public struct CustomerUpdate: Hashable, Sendable {
         details.shipping = shipping.applied(to: old.shipping)
         details.description = description.applied(to: old.description)
         details.metadata = metadata.applied(to: old.metadata)
-        details.defaultMethod = defaultMethod.applied(to: old.defaultMethod)
+        // A default source is not shown as the default payment method, so clearing that keeps it.
+        if case .set(let method) = defaultMethod, method != nil || old.defaultSource == nil {
+            details.defaultMethod = method
+            details.billing.chosenSource = billing.choosesSource ? method : nil
+        }
         details.profile = profile.applied(to: old.profile)
         return details
     }
@@ -181,6 +190,7 @@ extension Customer: StoredRecord {
         ).with(details.metadata, identifies: true).with(
             (["footer": details.billing.footer] as FreeTexts).with(
                 "custom_fields", details.billing.customFields.flatMap { [$0.key, $0.value] }),
-            under: "invoice_settings")
+            under: "invoice_settings"
+        ).with("tax_ids", details.billing.taxIDs.map { $0.number.value }, identifies: true)
     }
 }

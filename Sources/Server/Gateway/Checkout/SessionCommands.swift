@@ -1,18 +1,22 @@
 import Cluster
-import Payments
-import Primitives
+package import Payments
+package import Primitives
 
 // Commands about a session that bring no card.
 
-struct CreateSession: RecordCommand {
+package struct CreateSession: RecordCommand {
     let terms: CheckoutTerms
     let expires: Timestamp?
     let order: OrderDraft?
 
-    /// No caller knows the ids of the session and its intent yet.
-    func lanes(in context: CommandContext) -> [Lane] { [] }
+    package init(terms: CheckoutTerms, expires: Timestamp?, order: OrderDraft?) {
+        (self.terms, self.expires, self.order) = (terms, expires, order)
+    }
 
-    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+    /// No caller knows the ids of the session and its intent yet.
+    package func lanes(in context: CommandContext) -> [Lane] { [] }
+
+    package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let (shard, owner) = (context.shard, context.owner)
         try await context.requireCustomer(terms.customer)
         var terms = try await terms.filled(with: order, in: context)

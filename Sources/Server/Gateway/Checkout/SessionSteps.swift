@@ -154,8 +154,8 @@ package struct SessionSteps {
         if let id = stored?.link, await replica.linkOnSale(id, of: owner) == nil {
             throw .checkout(.linkInactive)
         }
-        // The amounts of a subscription are fixed by a command before this one.
-        let isAgreed = session.terms.subscription.map { $0.agreement != nil } ?? true
+        // Quoted amounts are fixed by a command before this one.
+        let isAgreed = session.terms.quoted.map { $0.agreement != nil } ?? true
         guard form.revision == session.terms.revision, isAgreed else {
             throw .checkout(.formOutdated)
         }

@@ -1,3 +1,4 @@
+import Cluster
 package import Payments
 import Primitives
 
@@ -100,6 +101,38 @@ struct AttachMethod: RecordCommand {
     }
 }
 
+/// Attaches a card as a source. A customer without a default gets it as that.
+struct AddSource: RecordCommand {
+    let source: MethodSource
+    let customer: CustomerID
+
+    func lanes(in context: CommandContext) async -> [Lane] {
+        await AttachMethod(source: source, customer: customer).lanes(in: context)
+    }
+
+    func decide(in context: CommandContext) async throws(Refusal) -> Change {
+        guard let found = await context.customer(customer), var details = found.details else {
+            throw .noSuch(.customer, customer.stem)
+        }
+        let change = try await AttachMethod(source: source, customer: customer).decide(in: context)
+        guard case .commit(let facts, showing: .method(let method)) = change,
+            !details.billing.sources.contains(method.id)
+        else { return change }
+        let countMax = CustomerBilling.sourceCountMax
+        guard method.instrument.card != nil, details.billing.sources.count < countMax else {
+            let message = "A source is a card, and a customer can have up to \(countMax) of them."
+            throw .object(.billing(BillingRefusal(.invalid, message, param: "source")))
+        }
+        details.billing.sources.append(method.id)
+        if details.defaultMethod == nil {
+            (details.defaultMethod, details.billing.chosenSource) = (method.id, method.id)
+        }
+        context.shard.host.noteInUse(.billing)
+        let next = ShardEvent.recordChanged(.customer(found.with(details)), told: .customerUpdated)
+        return .commit(facts + [next], showing: .method(method))
+    }
+}
+
 package struct DetachMethod: RecordCommand {
     let id: PaymentMethodID
 
@@ -115,9 +148,10 @@ package struct DetachMethod: RecordCommand {
         let detached = MerchantRecord.method(method.owned(by: .detached))
         var facts = [try ShardEvent.storing(detached, as: .methodDetached)]
         if let customer = await context.customer(owner), var details = customer.details,
-            details.defaultMethod == id
+            details.defaultMethod == id || details.billing.sources.contains(id)
         {
-            details.defaultMethod = nil
+            if details.defaultMethod == id { details.defaultMethod = nil }
+            details.billing.sources.removeAll { $0 == id }
             facts.append(.recordChanged(.customer(customer.with(details)), told: .customerUpdated))
         }
         return .commit(facts, showing: detached)

@@ -66,7 +66,7 @@ package actor ExpiryService: ShardService {
 
     package func perform(due id: RecordID) async {
         guard let session = await shard.replica.session(SessionID(stem: id.stem)) else { return }
-        if session.terms.subscription != nil {
+        if session.terms.quoted != nil {
             await shard.subscriber?.settle(session.id)
             guard shard.clock.now(isLive: session.owner.isLive) >= session.expires else { return }
         }

@@ -44,7 +44,7 @@ extension QueryReply {
         guard let gateway, let offer else { return .failure(.unavailable) }
         let version = gateway.host.clusterVersion
         guard version.supports(.processors) else { return self }
-        if view.record.terms.subscription != nil {
+        if view.record.terms.quoted != nil {
             guard let subscriber = gateway.subscriber else { return .failure(.unavailable) }
             view = await subscriber.quoted(view)
         }

@@ -185,6 +185,7 @@ package actor MerchantActor: LoopActor {
             change = CreateCustomer(update: update, source: source)
         case .updateCustomer(let id, let update): change = UpdateCustomer(id: id, update: update)
         case .attachMethod(let source, let id): change = AttachMethod(source: source, customer: id)
+        case .addSource(let source, let id): change = AddSource(source: source, customer: id)
         case .detachMethod(let id): change = DetachMethod(id: id)
         case .resendEvent(let number, let id): change = ResendEvent(number: number, id: id)
         case .log(let entry): change = AppendAuditLine(entry: entry)

@@ -28,7 +28,7 @@ struct AgreeToQuote: RecordCommand {
             session.terms.with(quote).fingerprint == form.revision
         else { throw .checkout(.formOutdated) }
         // A new revision would fail the first copy of a form that was sent twice at once.
-        if let old = session.terms.subscription?.agreement,
+        if let old = session.terms.quoted?.agreement,
             session.terms.fingerprint == form.revision,
             (old.heldUntil == nil) == (quote.coupon == nil)
         {
@@ -78,7 +78,7 @@ struct AgreeToQuote: RecordCommand {
 extension Replica where Machine == GatewayMachine {
     /// The lanes of both intents that a subscription's session may have, and of its coupon.
     func lanes(ofSubscribing id: SessionID) async -> [Lane] {
-        let quote = await session(id)?.terms.subscription?.quote
+        let quote = await session(id)?.terms.quoted?.quote
         return [.payment(PaymentID(stem: id.intent)), .setup(SetupIntentID(stem: id.intent))]
             + Redemptions.lanes(of: quote?.coupon, quote?.promotionCode)
     }

@@ -25,7 +25,7 @@ struct Redemptions {
     var facts: [ShardEvent] { rows.map { .recordChanged($0, told: nil) } }
 
     mutating func giveBack(of session: CheckoutSession) async {
-        guard let order = session.terms.subscription, order.agreement?.heldUntil != nil else {
+        guard let order = session.terms.quoted, order.agreement?.heldUntil != nil else {
             return
         }
         await count(-1, of: order.quote)

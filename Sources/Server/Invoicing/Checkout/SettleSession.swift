@@ -29,7 +29,7 @@ struct SettleSession: RecordCommand {
 
     private func release(_ session: CheckoutSession, in shard: ShardGateway) async -> Change {
         let now = shard.clock.now(isLive: session.owner.isLive)
-        guard let order = session.terms.subscription, var agreement = order.agreement,
+        guard let order = session.terms.quoted, var agreement = order.agreement,
             let end = agreement.heldUntil
         else { return .reply(.showing(session.record)) }
         let isIdle = await shard.replica.progress(of: session).isIdle

@@ -4,8 +4,8 @@ package import Gateway
 package import Payments
 import Primitives
 
-/// Runs the sessions and links that sell subscriptions. Their cards are the gateway's, as those of
-/// every session.
+/// Runs the sessions and links that sell subscriptions, and the discounts of single payments. Their
+/// cards are the gateway's, as those of every session.
 ///
 ///     a page ─▶ quoted
 ///     a form ─▶ AgreeToQuote ─▶ payment or setup ─┬─▶ subscribing ─▶ SettleSession ─▶ complete
@@ -28,6 +28,10 @@ package actor SubscriberService: SubscriberRole {
     package func run(_ command: SubscribeCommand, in context: CommandContext) async -> CommandReply
     {
         switch command {
+        case .createSession(let terms, let expires, let order, let draft)
+        where order.isSinglePayment:
+            return await context.commit(
+                SellAtDiscount(terms: terms, expires: expires, order: order, draft: draft))
         case .createSession(let terms, let expires, let order, let draft):
             return await context.commit(
                 SellSubscription(
@@ -84,7 +88,7 @@ package actor SubscriberService: SubscriberRole {
     /// The payer waits, so the scheduler's next tick would be too late.
     package nonisolated func committed(_ events: [ShardEvent]) {
         for case .recordChanged(.checkout(.session(let session)), _) in events {
-            let isHeld = session.terms.subscription?.agreement?.heldUntil != nil
+            let isHeld = session.terms.quoted?.agreement?.heldUntil != nil
             guard session.isSubscribing || session.status == .expired && isHeld else { continue }
             onLoop { $0.start(session.id) }
         }

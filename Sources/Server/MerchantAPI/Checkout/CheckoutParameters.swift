@@ -15,7 +15,7 @@ enum CheckoutParameters {
     ) throws(APIError) -> CommandDraft {
         let purpose: CheckoutTerms.Purpose
         var order: OrderDraft?
-        var subscription: SubscriptionOrder?
+        var subscription, discounted: SubscriptionOrder?
         // Programs of the time before prices send plans, and no mode.
         let hasPlans = try parameters.group("subscription_data[items]")
         switch hasPlans && !parameters.has("mode")
@@ -26,14 +26,22 @@ enum CheckoutParameters {
             guard let draft = try parameters.orderDraft(in: context) else {
                 throw .missing("line_items")
             }
-            (purpose, order) = try parameters.purpose(of: draft, in: context)
-            try parameters.skipSubscription()
+            if let discount = try parameters.skipSubscription() {
+                guard context.clusterVersion.supports(.billing) else { throw .beingUpdated }
+                try draft.requireSinglePayment()
+                (purpose, order) = (try parameters.unpricedPurpose(in: context), draft)
+                discounted = SubscriptionOrder(singlePaymentWith: discount)
+            } else {
+                (purpose, order) = try parameters.purpose(of: draft, in: context)
+            }
         case "setup":
             for name in ["line_items", "payment_intent_data", "submit_type"] {
                 try parameters.refuse(name, inMode: "setup")
             }
             purpose = try parameters.setup()
-            try parameters.skipSubscription()
+            guard try parameters.skipSubscription() == nil else {
+                throw .invalid("You cannot pass discounts in setup mode.", param: "discounts")
+            }
         case "subscription":
             guard context.clusterVersion.supports(.billing) else { throw .beingUpdated }
             for name in ["customer_creation", "payment_intent_data", "setup_intent_data"] {
@@ -77,9 +85,9 @@ enum CheckoutParameters {
         _ = try MethodParameters.readConfiguration(&parameters, in: context)
         let expires = try parameters.sessionExpiry(now: context.now)
         try parameters.finish()
-        if let subscription, let order {
+        if let quoted = subscription ?? discounted, let order {
             return try draft(
-                .subscribe(.createSession(terms, expires: expires, subscription, order)),
+                .subscribe(.createSession(terms, expires: expires, quoted, order)),
                 in: context)
         }
         return try draft(.createSession(terms, expires: expires, order: order), in: context)

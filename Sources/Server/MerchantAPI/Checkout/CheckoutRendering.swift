@@ -13,7 +13,7 @@ extension JSONWriter {
     /// The members of a `checkout.session`.
     private mutating func session(_ session: CheckoutSession, _ expansion: Expansion) {
         let (terms, record) = (session.terms, CheckoutRecord.session(session))
-        let (amount, quote) = (terms.payment?.amount, terms.subscription?.quote)
+        let (amount, quote) = (terms.payment?.amount, terms.quoted?.quote)
         member("id", session.id.text(isLive: session.owner.isLive))
         member("object", "checkout.session")
         member("amount_subtotal", quote?.subtotal ?? amount?.minorUnits)
@@ -34,7 +34,8 @@ extension JSONWriter {
         member("livemode", session.owner.isLive)
         member("locale", terms.locale)
         metadata(terms.metadata)
-        member("mode", quote != nil ? "subscription" : amount == nil ? "setup" : "payment")
+        let single = amount == nil ? "setup" : "payment"
+        member("mode", terms.subscription == nil ? single : "subscription")
         intents(of: session, expansion)
         subscription(of: session, expansion)
         paymentMethodTypes(terms.methods)
@@ -200,7 +201,7 @@ extension JSONWriter {
     /// The members of an `item`.
     mutating func lineItem(_ place: Int, of record: CheckoutRecord, _ expansion: Expansion) {
         let (item, currency) = (record.terms.items[place], record.terms.currency)
-        let quoted = record.terms.subscription?.quote.lines[place]
+        let quoted = record.terms.quoted?.quote.lines[place]
         member("id", record.lineID("li_", place))
         member("object", "item")
         null("adjustable_quantity")

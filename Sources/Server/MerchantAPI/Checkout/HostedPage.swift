@@ -208,6 +208,11 @@ struct HostedPage {
                 \(total(amount))
                 <ul class="items">\(HTMLText(terms.items.map { line($0, amount.currency) }))</ul>
                 """)
+            if let order = terms.quoted {
+                parts.append(
+                    SubscriptionSummary(order: order, currency: amount.currency, locale: locale)
+                        .sums)
+            }
         }
         return #"<header class="order">\#(HTMLText(parts))</header>"#
     }

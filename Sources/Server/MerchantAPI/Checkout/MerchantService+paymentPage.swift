@@ -288,7 +288,7 @@ extension MerchantService {
         }
         var form = CheckoutForm(source, name: entry.name, presence: presence)
         (form.revision, form.answers) = (view.record.terms.fingerprint, answers)
-        if let quote = view.record.terms.subscription?.quote {
+        if let quote = view.record.terms.quoted?.quote {
             guard let agreed = try await agree(form, code: quote.code, visit) else { return }
             form = agreed
         }

@@ -86,7 +86,8 @@ extension CheckoutView {
 
     /// Whether a failed form has left its coupon redeemed, which other payers may wait for.
     var holdsRedemption: Bool {
-        record.terms.subscription?.agreement?.heldUntil != nil && progress.isIdle && !isSubscribing
+        if case .session(let session) = record, case .complete = session.status { return false }
+        return record.terms.quoted?.agreement?.heldUntil != nil && progress.isIdle && !isSubscribing
     }
 
     var savesCard: Bool {

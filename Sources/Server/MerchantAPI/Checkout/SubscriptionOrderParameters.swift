@@ -84,15 +84,13 @@ extension Parameters {
         return update
     }
 
-    /// For the other modes, which accept the same parameters without effect, except a discount.
-    mutating func skipSubscription() throws(APIError) {
-        guard try sessionDiscount(takesOlderForm: false) == nil else {
-            throw .unsupported(
-                "discounts",
-                reason: "Only a subscription takes a coupon: put the discount into the line items.")
-        }
+    /// For the other modes, which accept the same parameters without effect, except the discount
+    /// that it returns.
+    mutating func skipSubscription() throws(APIError) -> DiscountSource? {
+        let discount = try sessionDiscount(takesOlderForm: false)
         let names = ["allow_promotion_codes", "payment_method_collection", "subscription_data"]
         for entry in entries where names.contains(entry.path[0]) { _ = try take(entry.name) }
+        return discount
     }
 
     private mutating func sessionDiscount(

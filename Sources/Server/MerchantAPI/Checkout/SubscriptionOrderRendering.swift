@@ -11,7 +11,7 @@ extension JSONWriter {
         } else {
             null("allow_promotion_codes")
         }
-        if let quote = order?.quote {
+        if let quote = session.terms.quoted?.quote {
             array("discounts") { writer in
                 guard let coupon = quote.coupon else { return }
                 writer.object { writer in
@@ -28,7 +28,7 @@ extension JSONWriter {
     }
 
     mutating func totalDetails(of session: CheckoutSession, _ expansion: Expansion) {
-        let quote = session.terms.subscription?.quote ?? SubscriptionQuote()
+        let quote = session.terms.quoted?.quote ?? SubscriptionQuote()
         object("total_details") { writer in
             writer.member("amount_discount", quote.discountAmount)
             writer.member("amount_shipping", 0)

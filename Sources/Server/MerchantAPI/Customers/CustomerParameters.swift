@@ -49,7 +49,19 @@ enum CustomerParameters {
         _ text: String, _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> CommandDraft {
         let id = try CustomerID.named(text)
-        let (update, token) = try readCustomerUpdate(&parameters, in: context)
+        let (read, token) = try readCustomerUpdate(&parameters, in: context)
+        var update = read
+        if let source = try parameters.text("default_source") {
+            guard context.clusterVersion.supports(.billing) else { throw .beingUpdated }
+            guard !parameters.has(defaultMethodName) else {
+                throw .onlyOne(of: "default_source", defaultMethodName)
+            }
+            guard let stem = IdentifierStem(prefix: "card_", source) else {
+                throw .noSuch("source", source, param: "default_source", status: 400)
+            }
+            update.defaultMethod = .set(PaymentMethodID(stem: stem))
+            update.billing.choosesSource = true
+        }
         let card = try TestCardName(&parameters, defaultMethodName, in: context)
         if let token, card == nil {
             throw .noSuch("PaymentMethod", token, param: defaultMethodName, status: 400)

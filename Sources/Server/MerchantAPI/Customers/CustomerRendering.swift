@@ -8,17 +8,23 @@ extension Customer: APIObject {
     var references: [(String, Reference?)] {
         let own: [(String, Reference?)] = [
             ("default_payment_method", details?.defaultMethod.map { .method($0) }),
+            ("default_source", details?.defaultSource.map { .method($0) }),
             ("test_clock", details?.billing.testClock.map { .testClock($0) }),
         ]
         return own + (details?.billing.discount?.references ?? [])
             + nestedSubscriptions.map { ("subscriptions", .subscription($0)) }
+            + sourceReferences
+    }
+
+    private var sourceReferences: [(String, Reference?)] {
+        sources.map { ("sources", .method($0)) }
     }
 
     func parts(for viewer: Viewer) -> [Reference] {
-        guard viewer.version.precedes(.customerLists), viewer.sees(.subscriptions) else {
-            return []
-        }
-        return nestedSubscriptions.map { .subscription($0) }
+        guard viewer.version.precedes(.customerLists) else { return [] }
+        let cards = sources.map { Reference.method($0) }
+        guard viewer.sees(.subscriptions) else { return cards }
+        return cards + nestedSubscriptions.map { Reference.subscription($0) }
     }
 
     /// The first page of its subscriptions, newest first.
@@ -43,7 +49,12 @@ extension JSONWriter {
         if let name = details.profile.businessName { member("business_name", name) }
         member("created", customer.created.seconds)
         member("currency", billing.currency?.code)
-        null("default_source")
+        let (source, cards) = (details.defaultSource, customer.sources(in: expansion))
+        if expansion["default_source"] != nil, let card = cards.first(where: { $0.id == source }) {
+            object("default_source") { $0.source(card) }
+        } else {
+            member("default_source", source?.ofSource)
+        }
         member("delinquent", billing.isDelinquent)
         member("description", details.description)
         object("discount", of: billing.discount) {
@@ -62,7 +73,9 @@ extension JSONWriter {
         member("invoice_prefix", customer.id.stem.text.suffix(8).uppercased())
         object("invoice_settings") { writer in
             writer.invoiceFields(billing.customFields)
-            let (name, method) = ("default_payment_method", details.defaultMethod)
+            let (name, method) = (
+                "default_payment_method", source == nil ? details.defaultMethod : nil
+            )
             writer.reference(
                 name, method?.description, stem: method?.stem, expansion["invoice_settings"]?[name])
             writer.member("footer", billing.footer)
@@ -76,21 +89,45 @@ extension JSONWriter {
             for locale in details.profile.locales { writer.element(locale) }
         }
         shipping(details.shipping)
-        // Cards are payment methods here, and never sources.
-        for name in ["sources", "subscriptions", "tax_ids"]
-        where expansion[name] != nil || version.precedes(.customerLists) {
-            let url = "/v1/customers/\(customer.id)/\(name)"
-            if name == "subscriptions", !billing.subscriptions.isEmpty {
-                subscriptions(of: customer, count: billing.subscriptions.count, url: url, expansion)
-            } else {
-                emptyList(name, url: url)
-            }
-        }
+        lists(of: customer, expansion)
         member("tax_exempt", billing.taxExemption.rawValue)
         let clock = billing.testClock
         reference(
             "test_clock", clock?.description, stem: clock?.stem,
             viewer.sees(.testClocks) ? expansion["test_clock"] : nil)
+    }
+
+    /// The lists that older versions always show, and others when they are expanded.
+    private mutating func lists(of customer: Customer, _ expansion: Expansion) {
+        let isOlder = version.precedes(.customerLists)
+        func url(_ name: String) -> String? {
+            isOlder || expansion[name] != nil ? "/v1/customers/\(customer.id)/\(name)" : nil
+        }
+        if let url = url("sources") {
+            // An event brings no cards.
+            let cards = customer.sources(in: expansion)
+            object("sources") { writer in
+                writer.list(url: url, hasMore: cards.count < customer.sources.count) { writer in
+                    for card in cards where card.customer == customer.id {
+                        writer.object { $0.source(card) }
+                    }
+                }
+            }
+        }
+        if let url = url("subscriptions") {
+            if let count = customer.details?.billing.subscriptions.count, count > 0 {
+                subscriptions(of: customer, count: count, url: url, expansion)
+            } else {
+                emptyList("subscriptions", url: url)
+            }
+        }
+        if let url = url("tax_ids") {
+            object("tax_ids") { writer in
+                writer.list(url: url, hasMore: false) { writer in
+                    for one in customer.taxIDs { writer.object { $0.taxID(one, of: customer) } }
+                }
+            }
+        }
     }
 
     /// An event brings none of them, so its list only says that there are more.

@@ -34,9 +34,6 @@ enum CustomerRoutes {
             PaymentMethodRoutes.retrieveOfCustomer,
             key: .customers, team: .read, feature: nil),
         .query(
-            "GET", "/v1/customers/:id/sources", .plain, emptyList("sources"),
-            key: .customers, team: .read, feature: nil),
-        .query(
             "GET", "/v1/customers/:id/subscriptions", .list(.subscription.alwaysNested),
             SubscriptionRoutes.listOfCustomer,
             key: .customers, team: .read, feature: nil),
@@ -46,9 +43,6 @@ enum CustomerRoutes {
         .command(
             "DELETE", "/v1/customers/:id/discount", .plain, CustomerParameters.deleteDiscount,
             key: .customers, team: .customers, feature: .billing),
-        .query(
-            "GET", "/v1/customers/:id/tax_ids", .plain, emptyList("tax_ids"),
-            key: .customers, team: .read, feature: nil),
     ]
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
@@ -72,16 +66,14 @@ enum CustomerRoutes {
         return Answer(for: call.viewer) { discount.write(to: &$0, whole) }
     }
 
-    /// A customer's list of objects that this gateway does not have. dj-stripe asks for `sources`
-    /// with each customer.
-    private static func emptyList(_ name: String) -> APIRoute.Query {
-        { (call) throws(APIError) in
-            _ = try call.parameters.limit()
-            if name == "sources" { _ = try call.parameters.text("object") }
-            _ = try await resource.retrieve(&call)
-            let url = "/v1/customers/\(call.id)/\(name)"
-            return Answer(for: call.viewer) { $0.list(url: url, hasMore: false) { _ in } }
+    /// The customer in the address of one of its parts, which may be deleted. It ends the reading
+    /// of the parameters.
+    static func customer(of call: inout APICall) async throws(APIError) -> Customer {
+        try call.parameters.finish()
+        guard case .customer(let customer) = try await resource.record(of: call) else {
+            throw resource.missing(call.id)
         }
+        return customer
     }
 }
 

@@ -97,7 +97,7 @@ extension ParameterFate {
             Sunny calculates and adds no tax, and the parameters that would switch it on are
             refused.
             """,
-            (customers, "tax tax_id_data"),
+            (customers, "tax"),
             (products, "tax_code tax_details"),
             ("POST prices", "product_data[tax_code] product_data[tax_details]"),
             ("POST plans", "product[tax_code] product[tax_details]"),
@@ -194,11 +194,11 @@ extension ParameterFate {
             "The list is always empty.",
             ("GET accounts", "created ending_before starting_after"),
             (
-                """
-                GET accounts/:id/external_accounts customers/:id/sources customers/:id/tax_ids
-                products/:id/features
-                """,
+                "GET accounts/:id/external_accounts products/:id/features",
                 "ending_before starting_after"
             )),
+        .ignored(
+            "A customer gets its tax ids at customers/:id/tax_ids.",
+            ("POST customers", "tax_id_data")),
     ]
 }

@@ -100,6 +100,7 @@ extension ParameterFate {
             ),
             ("POST tokens", "cvc_update"),
             (customers, "validate=false"),
+            ("POST customers/:id/sources", "validate=false"),
             (pages, "payment_method_options[card][restrictions]=")),
         .refused(
             """
@@ -311,8 +312,11 @@ extension ParameterFate {
                 "after_expiration after_expiration[recovery][enabled]=false return_url"
             )),
         .refused(
-            "Attach the payment method, and name it in invoice_settings[default_payment_method].",
-            ("POST customers/:id", "default_source source")),
+            "Add the card to the customer's sources, and name it in default_source.",
+            ("POST customers/:id", "source")),
+        .refused(
+            "A source shows the metadata of its payment method.",
+            ("POST customers/:id/sources", "metadata")),
         .refused(
             "The only component is the payment element.",
             (

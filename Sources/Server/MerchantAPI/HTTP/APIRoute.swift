@@ -112,6 +112,13 @@ package struct APIRoute: Sendable {
         return route
     }
 
+    /// For an older address that lists other objects.
+    func answering(by query: @escaping Query) -> Self {
+        var route = self
+        route.handler = .query(query)
+        return route
+    }
+
     func presenting(by presenter: @escaping Presenter) -> Self {
         var route = self
         route.presenter = presenter

@@ -26,7 +26,9 @@ indirect enum CommandDraft: Sendable {
     /// Its method, which has to be sealed before the command can go out if it is new.
     var method: MethodDraft? {
         switch self {
-        case .createPaymentMethod(let method), .object(.attachMethod(let method, _)): method
+        case .createPaymentMethod(let method), .object(.attachMethod(let method, _)),
+            .object(.addSource(let method, _)):
+            method
         case .createToken(let card), .object(.addNumber(let card)): .card(card)
         case .createCharge(_, let method, _), .createPayment(_, let method, _, _),
             .confirmPayment(_, let method, _, _), .updatePayment(_, _, let method, _),
@@ -77,6 +79,7 @@ indirect enum CommandDraft: Sendable {
 indirect enum ObjectDraft: Sendable {
     case createCustomer(CustomerUpdate, MethodDraft?)
     case attachMethod(MethodDraft, to: CustomerID)
+    case addSource(MethodDraft, to: CustomerID)
     case addNumber(CardDraft)
     case setUp(SetupOrder.Action, MethodDraft?)
     case subscription(SubscriptionDraft)

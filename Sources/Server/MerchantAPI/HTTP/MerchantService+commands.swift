@@ -259,6 +259,8 @@ extension CommandDraft {
             return .object(.createCustomer(update, method: method?.source(sealed)))
         case .object(.attachMethod(let method, let customer)):
             return .object(.attachMethod(method.source(sealed), to: customer))
+        case .object(.addSource(let method, let customer)):
+            return .object(.addSource(method.source(sealed), to: customer))
         case .object(.setUp(let action, let method)):
             return .object(.setUp(SetupOrder(action, method: method?.source(sealed))))
         case .object(.addNumber):

@@ -20,7 +20,8 @@ enum OlderRoutes {
         .older("POST", "/v1/charges/:id/dispute/close", of: "/v1/disputes/:id/close")
             .findingID(by: dispute),
         .older("GET", "/v1/customers/:id/cards", of: "/v1/customers/:id/sources"),
-        .older("GET", "/v1/customers/:id/bank_accounts", of: "/v1/customers/:id/sources"),
+        .older("GET", "/v1/customers/:id/bank_accounts", of: "/v1/customers/:id/sources")
+            .answering(by: SourceRoutes.list(showsCards: false)),
         .older("POST", "/v1/customers/:id/subscriptions", of: "/v1/subscriptions"),
         .older("GET", "/v1/customers/:id/subscriptions/:part", of: "/v1/subscriptions/:id")
             .findingID(by: SubscriptionRoutes.findOfCustomer),

@@ -37,7 +37,7 @@ package enum RequestPath {
         ("Meters, credit grants and usage alerts", ["billing"]),
         ("Entitlements", ["entitlements"]),
         ("Templates of invoices", ["invoice_rendering_templates"]),
-        ("Automatic tax, tax codes and tax ids", ["tax", "tax_codes", "tax_ids"]),
+        ("Automatic tax, tax codes and an account's tax ids", ["tax", "tax_codes", "tax_ids"]),
         (
             "Connect's accounts and transfers",
             ["accounts", "account_links", "application_fees", "transfers", "topups"]
@@ -50,7 +50,6 @@ package enum RequestPath {
         "subscription_items usage_record_summaries": "Usage records",
         "subscriptions migrate": "Changes of a subscription's billing_mode",
         "subscriptions pause": "Pauses of a whole subscription (use pause_collection)",
-        "customers tax_ids": "Tax ids",
         "invoices send": "Invoices that are sent (send_invoice)",
         "invoices attach_payment": "Further payments of an invoice",
     ]

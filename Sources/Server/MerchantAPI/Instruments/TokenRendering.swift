@@ -11,7 +11,9 @@ extension JSONWriter {
         let resource: APIResource = method.owner == .none ? .tokens : .paymentMethods
         embed(method.instrument.kind.name, of: resource) { writer in
             switch method.instrument {
-            case .card(let card): writer.tokenCard(card, method.id, method.billing)
+            case .card(let card):
+                writer.tokenCard(card, method.id, method.billing)
+                writer.metadata([])
             case .processorPage, .regional: break
             }
         }
@@ -23,11 +25,19 @@ extension JSONWriter {
         member("used", method.owner != .none)
     }
 
+    /// The members of a `card` that is a customer's source.
+    mutating func source(_ method: PaymentMethod) {
+        guard let card = method.instrument.card else { return }
+        tokenCard(card, method.id, method.billing)
+        member("customer", method.customer?.description)
+        metadata(method.header.metadata)
+    }
+
     private mutating func tokenCard(
         _ card: CardFacts, _ id: PaymentMethodID, _ billing: BillingDetails
     ) {
         declare(.tokenCard)
-        member("id", "card_\(id.stem.text)")
+        member("id", id.ofSource)
         member("object", "card")
         member("address_city", billing.city)
         member("address_country", billing.country)
@@ -46,7 +56,6 @@ extension JSONWriter {
         member("fingerprint", card.fingerprint)
         member("funding", card.funding.name)
         member("last4", card.lastFour)
-        metadata([])
         member("name", billing.name)
         null("tokenization_method")
         null("wallet")

@@ -219,7 +219,14 @@ extension JSONWriter {
         member("customer_phone", invoice.recipient.phone)
         shipping(invoice.shipping, named: "customer_shipping")
         member("customer_tax_exempt", invoice.taxExemption.rawValue)
-        array("customer_tax_ids") { _ in }
+        array("customer_tax_ids") { writer in
+            for number in invoice.taxIDs {
+                writer.object { writer in
+                    writer.member("type", number.type)
+                    writer.member("value", number.value)
+                }
+            }
+        }
     }
 
     private mutating func discounts(of invoice: Invoice, _ expansion: Expansion) {

@@ -26,7 +26,7 @@ struct InvoiceSheet {
             <div class="title"><h1>\(words.invoice) <bdi>\(invoice.number ?? "")</bdi></h1>
             <span id="status">\(layout.badge(invoice.status))</span></div>
             <dl id="facts">\(HTMLText(facts))</dl>
-            <div class="parties">\(party(words.billTo, invoice.recipient))
+            <div class="parties">\(party(words.billTo, invoice.recipient, taxIDs))
             \(party(questions.shipping, invoice.shipping ?? BillingDetails()))</div>
             \(paragraph("memo", invoice.description))
             \(lines)
@@ -134,9 +134,19 @@ struct InvoiceSheet {
         layout.amount(minorUnits, invoice.currency)
     }
 
-    private func party(_ title: String, _ details: BillingDetails) -> HTMLText {
-        guard details != BillingDetails() else { return "" }
-        return "<section><h2>\(title)</h2>\(layout.lines(details))</section>"
+    /// Each with its type, which reads the same in every language: `CH VAT`.
+    private var taxIDs: [HTMLText] {
+        invoice.taxIDs.map { number -> HTMLText in
+            let name = number.type.split(separator: "_").joined(separator: " ").uppercased()
+            return #"<p><bdi dir="ltr">\#(name) \#(number.value)</bdi></p>"#
+        }
+    }
+
+    private func party(_ title: String, _ details: BillingDetails, _ more: [HTMLText] = [])
+        -> HTMLText
+    {
+        guard details != BillingDetails() || !more.isEmpty else { return "" }
+        return "<section><h2>\(title)</h2>\(layout.lines(details))\(HTMLText(more))</section>"
     }
 
     private func paragraph(_ id: String, _ text: String?) -> HTMLText {

@@ -225,7 +225,7 @@ components:
     SessionParameters:
       description: >-
         The modes `payment` and `subscription` need `line_items`, and `setup` has none. Only
-        `subscription` takes recurring prices, tax rates and `discounts`.
+        `subscription` takes recurring prices and tax rates, and `setup` takes no `discounts`.
       type: object
       additionalProperties: false
       required: [mode]

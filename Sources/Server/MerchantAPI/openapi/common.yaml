@@ -33,7 +33,7 @@ x-tagGroups:
   - name: Billing
     tags: [Plans, Coupons, Promotion codes, Tax rates, Test clocks, Billing settings,
       Subscriptions, Subscription items, Invoices, Invoice items, Invoice payments,
-      Customer balance transactions, Customer portal]
+      Customer balance transactions, Tax ids, Customer portal]
   - name: Money
     tags: [Balance, Balance transactions, Payouts, Disputes, Files, Reports]
   - name: Fraud

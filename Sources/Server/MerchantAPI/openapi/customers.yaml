@@ -121,6 +121,7 @@ paths:
                 individual_name: {type: string, maxLength: 150}
                 preferred_locales: {$ref: "#/components/schemas/Locales"}
                 invoice_settings: {$ref: "#/components/schemas/InvoiceSettingsParameter"}
+                default_source: {$ref: "#/components/schemas/SourceId"}
                 balance: {$ref: "#/components/schemas/BalanceParameter"}
                 coupon: {$ref: "#/components/schemas/Text"}
                 promotion_code: {$ref: "#/components/schemas/Text"}
@@ -150,21 +151,6 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/KeyInUse"}
-
-  /v1/customers/{id}/sources:
-    get:
-      operationId: listCustomerSources
-      summary: List a customer's sources
-      description: The list is always empty.
-      x-permission: customers:read
-      parameters:
-        - $ref: "#/components/parameters/customerId"
-        - $ref: "#/components/parameters/limit"
-        - {name: object, in: query, schema: {type: string, maxLength: 5000}}
-      responses:
-        "200": {$ref: "#/components/responses/EmptyList"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NotFound"}
 
   /v1/customers/{id}/subscriptions:
     get:
@@ -232,20 +218,6 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/KeyInUse"}
-
-  /v1/customers/{id}/tax_ids:
-    get:
-      operationId: listCustomerTaxIds
-      summary: List a customer's tax ids
-      description: The list is always empty.
-      x-permission: customers:read
-      parameters:
-        - $ref: "#/components/parameters/customerId"
-        - $ref: "#/components/parameters/limit"
-      responses:
-        "200": {$ref: "#/components/responses/EmptyList"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NotFound"}
 
   /v1/customers/{id}/payment_methods:
     get:
@@ -420,7 +392,7 @@ components:
         business_name: {type: string}
         created: {$ref: "#/components/schemas/Time"}
         currency: {type: [string, "null"]}
-        default_source: {type: "null"}
+        default_source: {anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/Source"}]}
         delinquent: {type: boolean}
         description: {type: [string, "null"]}
         discount: {anyOf: [{$ref: "#/components/schemas/Discount"}, {type: "null"}]}
@@ -447,9 +419,9 @@ components:
         phone: {type: [string, "null"]}
         preferred_locales: {$ref: "#/components/schemas/Locales"}
         shipping: {anyOf: [{$ref: "#/components/schemas/Shipping"}, {type: "null"}]}
-        sources: {$ref: "#/components/schemas/EmptyList"}
+        sources: {$ref: "#/components/schemas/SourceList"}
         subscriptions: {$ref: "#/components/schemas/SubscriptionList"}
-        tax_ids: {$ref: "#/components/schemas/EmptyList"}
+        tax_ids: {$ref: "#/components/schemas/TaxIdList"}
         tax_exempt: {type: string, enum: [exempt, none, reverse]}
         test_clock: {anyOf: [{type: [string, "null"]}, {$ref: "#/components/schemas/TestClock"}]}
 

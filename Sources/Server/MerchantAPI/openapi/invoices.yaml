@@ -736,7 +736,13 @@ components:
         customer_phone: {type: [string, "null"]}
         customer_shipping: {anyOf: [{$ref: "#/components/schemas/Shipping"}, {type: "null"}]}
         customer_tax_exempt: {type: string, enum: [exempt, none, reverse]}
-        customer_tax_ids: {type: array, maxItems: 0, items: {type: object}}
+        customer_tax_ids:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [type, value]
+            properties: {type: {type: string}, value: {type: string}}
         default_payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
         default_tax_rates: {type: array, items: {$ref: "#/components/schemas/TaxRate"}}
         description: {type: [string, "null"]}

@@ -285,9 +285,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SourceId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/SourceId"}}
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
       responses:
-        "200": {$ref: "#/components/responses/EmptyList"}
+        "200": {$ref: "#/components/responses/SourceList"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
 
@@ -295,7 +297,7 @@ paths:
     get:
       operationId: listCustomerBankAccounts
       summary: List a customer's bank accounts
-      description: An alias of `/v1/customers/{id}/sources`.
+      description: The list is always empty.
       x-permission: customers:read
       parameters:
         - $ref: "#/components/parameters/customerId"

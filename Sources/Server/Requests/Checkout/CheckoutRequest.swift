@@ -47,7 +47,7 @@ extension CheckoutTerms {
     /// The number that a form sends back. For a subscription it follows from all that the payer
     /// agrees to, as its amounts change without a new revision.
     public var fingerprint: UInt64 {
-        guard let quote = subscription?.quote else { return revision }
+        guard let quote = quoted?.quote else { return revision }
         var writer = ByteWriter()
         writer.fields(questions, quote.due, quote.hasTrial, quote.promotionCode)
         writer.fields(quote.renewalTotal, quote.lastingTotal)

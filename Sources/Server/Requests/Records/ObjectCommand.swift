@@ -11,6 +11,8 @@ public indirect enum ObjectCommand: Sendable {
     case createCustomer(CustomerUpdate, method: MethodSource?)
     case updateCustomer(CustomerID, CustomerUpdate)
     case attachMethod(MethodSource, to: CustomerID)
+    /// Attaches a card, and lists it among the customer's sources. From version 23 on.
+    case addSource(MethodSource, to: CustomerID)
     case detachMethod(PaymentMethodID)
     case storedCard(StoredCardCommand)
     /// Sends an event once more, whatever became of it.
@@ -43,6 +45,10 @@ extension ObjectCommand {
             writer.fields(1, update)
             writer.write(source: method)
         case .updateCustomer(let id, let update): writer.fields(2, id, update)
+        case .addSource(let method, let customer):
+            writer.fields(187)
+            writer.write(source: method)
+            writer.fields(customer)
         case .attachMethod(let method, let customer):
             writer.fields(4)
             writer.write(source: method)
@@ -87,6 +93,11 @@ extension ObjectCommand {
                 throw .invalid(what: "method to attach", offset: start)
             }
             self = .attachMethod(method, to: try reader.field())
+        case 187:
+            guard let method = try reader.readSource(code) else {
+                throw .invalid(what: "source to add", offset: start)
+            }
+            self = .addSource(method, to: try reader.field())
         case 5: self = .detachMethod(try reader.field())
         case 66: self = .storedCard(try StoredCardCommand(from: &reader))
         case 10: self = .resendEvent(try reader.field(), to: try reader.field())
