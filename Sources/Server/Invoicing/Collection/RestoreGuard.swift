@@ -123,7 +123,7 @@ actor RestoreGuard: LoopActor {
         return found
     }
 
-    /// Whether a counterpart has reported a charge that waits for an operator to name its merchant. Its
+    /// Whether a counterpart has a charge that waits for an operator to name its merchant. Its
     /// break stays in the shard that has sent it, which may have split since.
     private func hasLinesWithoutMerchant(_ doubt: Doubt) async -> Bool {
         if let check = lineChecks[doubt.isLive], loop.now < check.at + Self.lineCheckLifetime {
