@@ -3,18 +3,18 @@ components:
   examples:
     Customer:
       value:
-        id: cus_oceTeGtSXyr1Eb9pQ
+        id: cus_mfirhO6q9VygsrOuV
         object: customer
         address: null
         balance: 0
-        created: 1798584118
+        created: 1798612913
         currency: null
         default_source: null
         delinquent: false
         description: null
         discount: null
         email: ada@example.com
-        invoice_prefix: YR1EB9PQ
+        invoice_prefix: VYGSROUV
         invoice_settings:
           custom_fields: null
           default_payment_method: null
@@ -30,7 +30,7 @@ components:
         test_clock: null
     PaymentMethod:
       value:
-        id: pm_oceQfTJeRor0okOXc
+        id: pm_mfiQhLQZEd765hY3Z
         object: payment_method
         allow_redisplay: unspecified
         billing_details:
@@ -55,7 +55,7 @@ components:
           display_brand: visa
           exp_month: 12
           exp_year: 2040
-          fingerprint: R7NnkfOPWchJ3NKd
+          fingerprint: dJzpx2QSokw2CpNg
           funding: credit
           generated_from: null
           last4: '4242'
@@ -66,7 +66,7 @@ components:
           regulated_status: null
           three_d_secure_usage: null
           wallet: null
-        created: 1798584118
+        created: 1798612914
         customer: null
         customer_account: null
         livemode: false
@@ -75,7 +75,7 @@ components:
         type: card
     PaymentIntent:
       value:
-        id: pi_oceQfTJQ8CpuxmOCb
+        id: pi_mfiQhLQYp1MkW0E8V
         object: payment_intent
         amount: 2000
         amount_capturable: 0
@@ -88,21 +88,21 @@ components:
         canceled_at: null
         cancellation_reason: null
         capture_method: automatic
-        client_secret: pi_oceQfTJQ8CpuxmOCb_secret_QJPJfqHndogMVvzleaYaS5pUA
+        client_secret: pi_mfiQhLQYp1MkW0E8V_secret_k8PdMhR0ZFvokgGp0XQW7SoDW
         confirmation_method: automatic
-        created: 1798584118
+        created: 1798612914
         currency: usd
         customer: null
         customer_account: null
         description: null
         excluded_payment_method_types: null
         last_payment_error: null
-        latest_charge: ch_oceQfTJQ8CpuxmOCb0
+        latest_charge: ch_mfiQhLQYp1MkW0E8V0
         livemode: false
         metadata: {}
         next_action: null
         on_behalf_of: null
-        payment_method: pm_oceQfTJE7VAWoVOLZ
+        payment_method: pm_mfiQhLQaQ1N5QoMBG
         payment_method_configuration_details: null
         payment_method_options:
           card:
@@ -126,24 +126,24 @@ components:
         transfer_group: null
     Refund:
       value:
-        id: re_oceQfTJQ8CpuxmOCb0
+        id: re_mfiQhLQYp1MkW0E8V0
         object: refund
         amount: 500
-        balance_transaction: txn_oceQfTJQ8CpuxmOCb1
-        charge: ch_oceQfTJQ8CpuxmOCb0
-        created: 1798584118
+        balance_transaction: txn_mfiQhLQYp1MkW0E8V1
+        charge: ch_mfiQhLQYp1MkW0E8V0
+        created: 1798612914
         currency: usd
         customer: null
         destination_details:
           card:
-            reference: '003000000001'
+            reference: '002000000001'
             reference_status: available
             reference_type: retrieval_reference_number
             type: refund
           type: card
         metadata: {}
-        payment_intent: pi_oceQfTJQ8CpuxmOCb
-        payment_method: pm_oceQfTJE7VAWoVOLZ
+        payment_intent: pi_mfiQhLQYp1MkW0E8V
+        payment_method: pm_mfiQhLQaQ1N5QoMBG
         reason: null
         receipt_number: null
         source_transfer_reversal: null
@@ -151,14 +151,14 @@ components:
         transfer_reversal: null
     SetupIntent:
       value:
-        id: seti_ocei64FgNi1tySfIK
+        id: seti_mfiWP2Jmb3vLZEJD0
         object: setup_intent
         application: null
         automatic_payment_methods: null
         cancellation_reason: null
-        client_secret: seti_ocei64FgNi1tySfIK_secret_lfmyKN0k7Jums6H7bIeOqOrLu
-        created: 1798584118
-        customer: cus_oceTeGtSXyr1Eb9pQ
+        client_secret: seti_mfiWP2Jmb3vLZEJD0_secret_JWR0SlRNGUf0nrWHz2ycQQuWQ
+        created: 1798612914
+        customer: cus_mfirhO6q9VygsrOuV
         customer_account: null
         description: null
         excluded_payment_method_types: null
@@ -170,7 +170,7 @@ components:
         metadata: {}
         next_action: null
         on_behalf_of: null
-        payment_method: pm_oceQfTJRWiipo0nRV
+        payment_method: pm_mfiQhLQaae6DFIPUC
         payment_method_configuration_details: null
         payment_method_options:
           card:
@@ -184,20 +184,20 @@ components:
         usage: off_session
     Session:
       value:
-        id: cs_test_oceceIzzjvnbSg9fX
+        id: cs_test_mfiHQZylBgbChmeVp
         object: checkout.session
         amount_subtotal: 2000
         amount_total: 2000
         cancel_url: null
         client_reference_id: null
         collected_information: null
-        created: 1798584119
+        created: 1798612914
         currency: usd
         customer: null
         customer_creation: if_required
         customer_details: null
         customer_email: null
-        expires_at: 1798670519
+        expires_at: 1798699314
         livemode: false
         locale: null
         metadata: {}
@@ -205,6 +205,11 @@ components:
         payment_intent: null
         payment_link: null
         setup_intent: null
+        allow_promotion_codes: null
+        discounts: null
+        invoice: null
+        payment_method_collection: null
+        subscription: null
         payment_method_types:
         - card
         payment_status: unpaid
@@ -221,7 +226,7 @@ components:
           amount_shipping: 0
           amount_tax: 0
         ui_mode: hosted_page
-        url: https://pay.example/pay/acct_oce0iYCSajmI6z126/cs_test_oceceIzzjvnbSg9fX
+        url: https://pay.example/pay/acct_mfio7HUrN8v5oStCW/cs_test_mfiHQZylBgbChmeVp
         automatic_tax:
           enabled: false
         tax_id_collection:
@@ -238,19 +243,14 @@ components:
         payment_method_options: null
         adaptive_pricing: null
         after_expiration: null
-        allow_promotion_codes: null
         client_secret: null
         consent: null
         currency_conversion: null
         customer_account: null
-        discounts: null
-        invoice: null
         origin_context: null
-        payment_method_collection: null
         payment_method_configuration_details: null
         permissions: null
         recovered_from: null
         saved_payment_method_options: null
         shipping_cost: null
-        subscription: null
         wallet_options: null
