@@ -244,6 +244,9 @@ def needed(route: str) -> set[str]:
         return builders | {"viewer"}
     if method == "GET" or first in ("me", "sign_out") or path.endswith("/create_preview"):
         return set(ROLES)
+    # Like an attachment, it brings a card.
+    if route == "POST /v1/customers/:id/sources":
+        return builders
     served = "refunds disputes files customers reviews subscriptions subscription_items"
     served += " invoices invoiceitems"
     is_support = first in served.split() or path in (

@@ -115,6 +115,7 @@ import Testing
         case (.methods(let left), .methods(let right)): left == right
         case (.offline(let left), .offline(let right)): left == right
         case (.report(let left), .report(let right)): left == right
+        case (.refused(let left), .refused(let right)): left == right
         default:
             false
         }

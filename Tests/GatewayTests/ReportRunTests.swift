@@ -55,6 +55,7 @@ import Testing
         let all = try #require(OAuthScope("read_only"))
         let known = all.known(in: ClusterFeature.oauth.version)
         let unknown = all.grants.filter { !known.grants.contains($0) }
-        #expect(unknown.map(\.resource) == [.reportRuns, .privacy, .devices])
+        let billing = APIResource.allCases.filter { $0.version == ClusterFeature.billing.version }
+        #expect(unknown.map(\.resource) == [.reportRuns, .privacy, .devices] + billing)
     }
 }

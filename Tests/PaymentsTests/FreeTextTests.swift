@@ -7,7 +7,8 @@ import Testing
 struct FreeTextTests {
     private static let staying: [String: [String]] = [
         "the merchant's or an operator's, about no buyer": [
-            "Account", "WebhookEndpoint", "AuditLine", "Payout", "PayoutPlan",
+            "Account", "WebhookEndpoint", "AuditLine", "Payout", "PayoutPlan", "Coupon", "Discount",
+            "DiscountSource", "Tax",
         ],
         "written for bank statements": [
             "PaymentTerms.statementDescriptor", "PaymentTerms.statementDescriptorSuffix",
@@ -119,11 +120,18 @@ struct FreeTextTests {
         var update = Samples.customerUpdate
         update.profile.locales = ["de"]
         (update.profile.businessName, update.profile.individualName) = (.set("B"), .set("Ada"))
+        var details = update.applied(to: Customer.Details())
+        (details.billing.footer, details.billing.customFields) = ("For Ada", Samples.metadata)
+        details.billing.taxIDs = [
+            CustomerTaxID(
+                id: ObjectID(stem: Fixture.stem), created: Samples.at,
+                number: CustomerTaxID.Number(type: "eu_vat", value: "DE123456789"))
+        ]
         let customer = Customer(
             id: Samples.customer.id, merchant: Fixture.merchant, isLive: true, created: Samples.at,
-            details: update.applied(to: Customer.Details()))
+            details: details)
         let money = Samples.moneyRecords.map { MerchantRecord.money($0) }
-        let records = try sessions() + methods() + money + [.customer(customer)]
+        let records = try sessions() + methods() + money + [.customer(customer), subscribing]
         return Samples.outcomes + payments + records.map { .record($0) }
     }
 
@@ -145,6 +153,21 @@ struct FreeTextTests {
             method.mandate = MandateState(mandate)
             return .method(method)
         }
+    }
+
+    private static var subscribing: MerchantRecord {
+        var order = SubscriptionOrder(mode: .flexible)
+        order.lines = [.init(price: PriceID(stem: Fixture.stem), recurring: nil, taxRates: [])]
+        (order.description, order.metadata, order.quote.code) = ("Ada's", Samples.metadata, "ADA")
+        order.agreement = .init(
+            subscription: SubscriptionID(stem: Fixture.stem), invoice: InvoiceID(stem: Fixture.stem)
+        )
+        var terms = CheckoutTerms(.payment(Samples.fullTerms, []), origin: "https://a")
+        terms.quoted = order
+        let session = CheckoutSession(
+            id: SessionID(stem: Fixture.stem), owner: Samples.owner, created: Samples.at,
+            expires: Samples.at, link: nil, intent: Fixture.stem, terms: terms)
+        return .checkout(.session(session))
     }
 
     private static func sessions() throws -> [MerchantRecord] {

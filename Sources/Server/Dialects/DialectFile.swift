@@ -109,9 +109,18 @@ private struct DialectFile {
         let hostRemembers = try remembers.flag("host_remembers", else: false)
         let mac = try MACPart.read(root, fields, plans, answers)
         let zone = try zone()
-        let digest = SHA256.hash(data: Array(root.content.utf8)).prefix(8).reduce(0 as UInt64) {
+        let own = SHA256.hash(data: Array(root.content.utf8)).prefix(8).reduce(0 as UInt64) {
             $0 << 8 | UInt64($1)
         }
+        // The shipped dialects have gained the mark of recurring payments, and keep their released
+        // digests: no such payment exists until every node has the mark.
+        let released: [UInt64: UInt64] = [
+            0xA2C0_1CBC_9914_34A8: 0x076F_2662_01D9_7DE6,
+            0xEC74_B841_0BCE_99EF: 0xAA9F_FD72_120F_5DC5,
+            0x70BA_DAE2_5531_52FD: 0x68F4_34D6_0D75_6F38,
+            0x504A_8547_558A_7AEA: 0x06CD_827D_2D44_EA45,
+        ]
+        let digest = released[own] ?? own
         return Dialect(
             name: name, digest: digest, isStandard: digest == standardDigest ?? digest,
             frame: frame, fields: fields.compiled, zone: zone, plans: plans, answers: answers,

@@ -19,17 +19,17 @@ struct SimulateBillingCommand: ParsableCommand {
 
     @OptionGroup var player: SeedPlayer
 
-    @Option(help: "The days of a run, from 40 to 3000. The restore and the downtime add some.")
-    var days = 360
+    @Option(help: "The steps of a run, from 4 to 300. Each is ten days, and has a fault.")
+    var steps = 36
 
     func validate() throws {
-        guard (40...3000).contains(days) else { throw ValidationError("--days is 40 to 3000.") }
+        guard (4...300).contains(steps) else { throw ValidationError("--steps is 4 to 300.") }
     }
 
     func run() throws {
         try player.run(
-            SeededWorld(name: "billing --days \(days)") { [days] in
-                try BillingScenario.run(seed: $0, stepCount: days / 10, onTraceLine: $1)
+            SeededWorld(name: "billing --steps \(steps)") { [steps] in
+                try BillingScenario.run(seed: $0, stepCount: steps, onTraceLine: $1)
             })
     }
 }

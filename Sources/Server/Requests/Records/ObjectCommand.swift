@@ -46,7 +46,7 @@ extension ObjectCommand {
             writer.write(source: method)
         case .updateCustomer(let id, let update): writer.fields(2, id, update)
         case .addSource(let method, let customer):
-            writer.fields(187)
+            writer.fields(187 as UInt8)
             writer.write(source: method)
             writer.fields(customer)
         case .attachMethod(let method, let customer):

@@ -5,9 +5,30 @@ import Glibc
 
 /// Measures one shard's renewals beside payments, and the cost of subscriptions that wait.
 struct SubscriptionsBench {
+    struct Report: Encodable {
+        var payments: [Payments] = []
+        var waiting: [Waiting] = []
+    }
+
+    /// The other merchant's payments during one part of the night.
+    struct Payments: Encodable {
+        let part: String
+        let seconds: Int64
+        let p50Milliseconds: Double
+        let p99Milliseconds: Double
+        let failures: Int
+    }
+
+    struct Waiting: Encodable {
+        let subscriptions: Int
+        let percentOfCore: Double
+        let megabytes: Int
+    }
+
     let cluster: SunnyCluster
     /// The length of a measurement without renewals.
     let seconds: Double
+    let output: OutputOption
 
     /// Progress is read this often, which is also the precision of the times.
     private static let sliceSeconds = 3.0
@@ -20,8 +41,9 @@ struct SubscriptionsBench {
         cluster.nodes.map { cluster.address(of: $0, isTLS: false) }
     }
 
-    func measureRenewals(_ count: Int, beside rate: Int) throws {
-        print("\(count) subscriptions that renew at one moment, beside \(rate) payments a second")
+    func measureRenewals(_ count: Int, beside rate: Int) throws -> [Payments] {
+        output.tellProgress(
+            "\(count) subscriptions that renew at one moment, beside \(rate) payments a second")
         let shop = try SubscriptionShop(cluster.makeMerchant().shop.key, at: addresses)
         let payments = LoadTraffic(
             addresses: addresses, connectionCount: 48, perSecond: Double(rate),
@@ -31,18 +53,21 @@ struct SubscriptionsBench {
         try shop.subscribe(count, perCustomer: 1, trialEnd: start)
         ProcessUse(cluster.pids).waitUntilQuiet()
         _ = LoadGenerator.run(payments, for: .seconds(seconds / 3))
-        report("payments alone", LoadGenerator.run(payments, for: .seconds(seconds)))
-        try night(
+        let result = LoadGenerator.run(payments, for: .seconds(seconds))
+        let alone = report("payments alone", Int64(seconds), result)
+        let begun = try night(
             "until all periods have begun", .seconds(start - Int(time(nil)) + 5), "created", count,
             payments)
-        try night("until all are finalized and charged", .seconds(3600), "paid", count, payments)
+        let paid = try night(
+            "until all are finalized and charged", .seconds(3600), "paid", count, payments)
         try cluster.reconcile()
+        return [alone, begun, paid]
     }
 
     /// Moves the test clock, and takes payments until so many invoices have had the event.
     private func night(
         _ name: String, _ step: Duration, _ event: String, _ count: Int, _ payments: LoadTraffic
-    ) throws {
+    ) throws -> Payments {
         func done() -> Int {
             Int(cluster.sum(of: "sunny_invoice_events_total{event=\"\(event)\"}"))
         }
@@ -58,24 +83,28 @@ struct SubscriptionsBench {
                     at: cluster.folder.logs, remedy: "run with --dir, which keeps these logs")
             }
         }
-        report("\(name): \((progress.at - begun).components.seconds) s", result)
+        return report(name, (progress.at - begun).components.seconds, result)
     }
 
-    private func report(_ name: String, _ result: LoadResult) {
+    private func report(_ name: String, _ seconds: Int64, _ result: LoadResult) -> Payments {
         let (p50, p99) = (result.milliseconds(at: 50), result.milliseconds(at: 99))
-        print(
+        output.tellProgress(
             BenchText.row(
-                name,
+                "\(name): \(seconds) s",
                 "p50 \(BenchText.format(p50, 1)) ms, p99 \(BenchText.format(p99, 1)) ms, "
                     + "\(result.failureCount) failed"))
+        return Payments(
+            part: name, seconds: seconds, p50Milliseconds: p50, p99Milliseconds: p99,
+            failures: result.failureCount)
     }
 
     /// Caches have bounds, so the growth from a tenth to all of them is the cost of waiting.
-    func measureWaiting(_ count: Int) throws {
-        print("subscriptions that are not due: the processor time of all nodes, the largest node")
+    func measureWaiting(_ count: Int) throws -> [Waiting] {
+        output.tellProgress(
+            "subscriptions that are not due: the processor time of all nodes, the largest node")
         let shop = try SubscriptionShop(cluster.makeMerchant().shop.key, at: addresses)
         let start = Int(time(nil)) + 300 * 86_400
-        var done = 0
+        var (done, figures) = (0, [Waiting]())
         for goal in Set([0, count / 10, count]).sorted() {
             try shop.subscribe(goal - done, perCustomer: Self.waitingPerCustomer, trialEnd: start)
             done = goal
@@ -86,10 +115,13 @@ struct SubscriptionsBench {
             usleep(UInt32(seconds * 1e6))
             let percent = 100 * (use.seconds.reduce(0, +) - before) / seconds
             let megabytes = (use.residentBytes.map(\.own).max() ?? 0) / 1e6
-            print(
+            output.tellProgress(
                 BenchText.row(
                     "\(goal) subscriptions",
                     "\(BenchText.format(percent, 2)) % of a core, \(Int(megabytes)) MB"))
+            figures.append(
+                Waiting(subscriptions: goal, percentOfCore: percent, megabytes: Int(megabytes)))
         }
+        return figures
     }
 }

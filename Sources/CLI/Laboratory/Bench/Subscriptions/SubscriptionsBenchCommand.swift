@@ -32,6 +32,7 @@ struct SubscriptionsBenchCommand: ParsableCommand {
     var period = DurationArgument.seconds(90)
 
     @OptionGroup var place: BenchFolderOption
+    @OptionGroup var output: OutputOption
 
     func validate() throws {
         try period.check("--period", from: .seconds(1), to: .seconds(3600))
@@ -54,10 +55,15 @@ struct SubscriptionsBenchCommand: ParsableCommand {
                     Program.sunny, nodeCount: nodes, shardCount: 1, processor: nil, usesHsm: false,
                     in: "\(folder)/\(name)", keepsFiles: place.dir != nil, cleanup)
                 return SubscriptionsBench(
-                    cluster: cluster, seconds: Double(period.milliseconds) / 1000)
+                    cluster: cluster, seconds: Double(period.milliseconds) / 1000, output: output)
             }
-            if renewals > 0 { try bench("renewals").measureRenewals(renewals, beside: rate) }
-            if waiting > 0 { try bench("waiting").measureWaiting(waiting) }
+            var report = SubscriptionsBench.Report()
+            if renewals > 0 {
+                report.payments = try bench("renewals").measureRenewals(renewals, beside: rate)
+            }
+            if waiting > 0 { report.waiting = try bench("waiting").measureWaiting(waiting) }
+            // As text, each figure was printed when it was measured.
+            if output.format == .json { output.tell(report, "") }
         }
     }
 }
