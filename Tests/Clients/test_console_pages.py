@@ -175,7 +175,7 @@ def test_a_sensitive_change_goes_on_after_a_new_sign_in(shop, open_tab):
 
 FOR_ALL = (
     "Overview, Charts, Payments, Refunds, Disputes, Reviews, Rules, Customers, Products, Balance, "
-    "Payouts, Reports, Events"
+    "Payouts, Subscriptions, Invoices, Reports, Events"
 )
 FOR_SUPPORT = FOR_ALL.replace(" Reports,", "")
 FOR_DEVELOPERS = (

@@ -299,7 +299,17 @@ components:
       properties:
         id: {$ref: "#/components/schemas/LineItemId"}
         price: {type: string}
-        price_data: {$ref: "#/components/schemas/PriceData"}
+        price_data:
+          description: One of the two amounts, and either `product` or `product_data`.
+          type: object
+          additionalProperties: false
+          required: [currency]
+          properties:
+            currency: {$ref: "#/components/schemas/CurrencyParameter"}
+            unit_amount: {type: integer, minimum: 0, maximum: 999999999999}
+            unit_amount_decimal: {type: string}
+            product: {type: string}
+            product_data: {$ref: "#/components/schemas/ProductData"}
         quantity: {type: integer, minimum: 1, maximum: 999999}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
 

@@ -161,11 +161,20 @@ components:
         hosted_confirmation: {$ref: "#/components/schemas/Confirmation"}
 
     LinkSubscriptionData:
-      description: For a link with a recurring price. An update cannot change `description`.
+      description: For a link with a recurring price.
       type: object
       additionalProperties: false
       properties:
         description: {type: string, maxLength: 500}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        trial_period_days: {type: integer, minimum: 0, maximum: 730}
+        trial_settings: {$ref: "#/components/schemas/TrialEndSettings"}
+
+    LinkSubscriptionUpdate:
+      description: For a link with a recurring price.
+      type: object
+      additionalProperties: false
+      properties:
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
         trial_period_days: {type: integer, minimum: 0, maximum: 730}
         trial_settings: {$ref: "#/components/schemas/TrialEndSettings"}
@@ -223,7 +232,7 @@ components:
         inactive_message: {type: string, maxLength: 500}
         allow_promotion_codes: {type: boolean}
         payment_method_collection: {type: string, enum: [always, if_required]}
-        subscription_data: {$ref: "#/components/schemas/LinkSubscriptionData"}
+        subscription_data: {$ref: "#/components/schemas/LinkSubscriptionUpdate"}
         metadata: {$ref: "#/components/schemas/MetadataParameter"}
         billing_address_collection: {type: string, enum: [auto, required]}
         custom_fields: {$ref: "#/components/schemas/CustomFieldsParameter"}

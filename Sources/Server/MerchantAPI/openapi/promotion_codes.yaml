@@ -109,6 +109,7 @@ components:
 
     PromotionCodeParameters:
       type: object
+      not: {required: [coupon, promotion]}
       additionalProperties: false
       properties:
         promotion:
