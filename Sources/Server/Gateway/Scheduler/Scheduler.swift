@@ -189,12 +189,9 @@ package actor Scheduler: ShardService {
                 isPageFull = page.count == DueQueue.pageCount
             }
             while count < Self.batchCount, let item = queue.next() {
-                // An invoice's step is a whole payment. At half the pace 100,000 take nine minutes.
-                let isInvoice = item.object.kind == .invoice
-                count += isInvoice ? 2 : 1
+                // Billing's steps write many rows. At half the pace 100,000 take nine minutes.
+                count += item.object.kind == .invoice || item.object.kind == .subscription ? 2 : 1
                 _ = Task { await perform(item) }
-                // Payments that start together also end together, and callers wait behind them.
-                if isInvoice, count >= Self.batchCount / 2 { break }
             }
             if count > 0 || isPageFull {
                 await shard.admission.yieldToCallers(after: isPageFull ? Self.batchCount : count)
