@@ -100,7 +100,10 @@ components:
             payment_intent_mandate_invalid, payment_intent_payment_attempt_expired,
             payment_method_currency_mismatch, payment_method_customer_decline,
             payment_method_not_available, payment_method_unactivated,
-            payment_method_provider_decline, processor_refused]
+            payment_method_provider_decline, processor_refused, coupon_expired,
+            customer_max_subscriptions, invoice_no_customer_line_items,
+            invoice_no_subscription_line_items, invoice_not_editable, invoice_upcoming_none,
+            invoice_payment_intent_requires_action, subscription_payment_intent_requires_action]
         decline_code:
           type: string
           enum: [authentication_required, card_not_supported, card_velocity_exceeded, do_not_honor,
