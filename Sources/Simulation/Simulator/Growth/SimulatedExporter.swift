@@ -89,9 +89,11 @@ final class SimulatedExporter: @unchecked Sendable {
     private func presentAmounts() -> [String: Int64] {
         var amounts: [String: Int64] = [:]
         for table in rows.tables {
-            let column = table.table.columns.lastIndex {
+            let place = table.table.columns.lastIndex {
                 ["amount", "amount_captured", "net"].contains($0.name)
-            }!
+            }
+            // The tables of billing have none, and this world has no subscriptions.
+            guard let column = place else { continue }
             var present: [String: ArraySlice<LakeValue>] = [:]
             for row in (0..<table.count).map({ table[$0] }) {
                 guard case .text(let id) = row[0], case .number(let amount) = row[column] else {
