@@ -2,7 +2,7 @@ public import Primitives
 
 /// A merchant's terms for all its subscriptions in one mode.
 public struct BillingSettings: Hashable, Sendable {
-    /// What follows the last failed retry of a subscription's invoice.
+    /// The action after the last failed retry of a subscription's invoice.
     public enum LastResort: String, CaseIterable, Sendable, BinaryCodable {
         case cancel
         case markUnpaid = "mark_unpaid"

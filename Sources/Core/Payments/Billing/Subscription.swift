@@ -42,7 +42,7 @@ public struct Subscription: Hashable, Sendable {
         case classic, flexible
     }
 
-    /// What ends a trial without a card.
+    /// The action at the end of a trial without a card.
     public enum TrialEnding: String, CaseIterable, Sendable, BinaryCodable {
         case createInvoice = "create_invoice"
         case pause, cancel

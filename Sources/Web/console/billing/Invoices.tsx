@@ -60,7 +60,7 @@ export function Narrowed({ to }: { to: string }): JSX.Element {
   return <>Only those of <Reference id={to} />.</>;
 }
 
-/** Held invoices may be far down the list, and nothing collects them until somebody acts. */
+/** Held invoices may be far down the list, and only the merchant or the payer can pay them. */
 export function HeldNotice(): JSX.Element | null {
   const { data } = useGet<List<Row>>("/v1/invoices", { held: true, limit: 1 });
   if (!data?.data.length) return null;
