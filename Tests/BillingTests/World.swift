@@ -15,6 +15,8 @@ final class World {
         merchant: MerchantID(stem: IdentifierStem("0a1mmmmmmmmmmmmmm")!), isLive: false)
     var now: Timestamp
     var issuer = Issuer.approves
+    /// The merchant's last reopening.
+    var reopened: Timestamp?
     var settings: BillingSettings
     var currency = Currency(code: "usd")!
     /// The idempotency key of the next commands; nil for a new one each time.
@@ -58,6 +60,7 @@ final class World {
         var context = BillingContext(
             owner: owner, now: now, seed: key ?? stem().encoded, entropy: stem().encoded,
             digest: Self.digest)
+        context.reopened = reopened
         roundCount = 0
         while true {
             do { return try engine(context) } catch .needs(let needs) {

@@ -217,7 +217,7 @@ def test_a_restore_keeps_later_invoices_and_a_later_erasure(site: Site) -> None:
 
 
 @pytest.mark.long
-def test_a_closed_merchant_bills_nobody_until_it_is_reopened(new_demo: Demo) -> None:
+def test_the_period_of_a_closure_is_charged_only_if_the_merchant_asks(new_demo: Demo) -> None:
     closed, other = Office(new_demo), Office(new_demo)
     for office in (closed, other):
         office.subscribe(payer(office), items=[{"price": office.price(900, "week")}])
@@ -226,7 +226,8 @@ def test_a_closed_merchant_bills_nobody_until_it_is_reopened(new_demo: Demo) -> 
     eventually(lambda: len(other.ids("invoices", status="paid")) == 2, within=60)
 
     operate(new_demo, "merchants", "reopen", closed.merchant.id)
-    closed.merchant.key = closed.key("invoices:read")
-    assert len(closed.ids("invoices")) == 1
+    closed.merchant.key = closed.key("invoices:write")
     operate(new_demo, "clock", "advance", "2d")
-    eventually(lambda: len(closed.ids("invoices", status="paid")) == 2, within=60)
+    [draft] = eventually(lambda: closed("GET invoices", status="draft")["data"], within=60)
+    assert (draft["auto_advance"], len(closed.ids("invoices"))) == (False, 2)
+    assert closed.act(draft, "pay")["status"] == "paid"

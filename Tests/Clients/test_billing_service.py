@@ -157,7 +157,10 @@ def test_missed_days_are_billed_in_order_across_a_crash_but_not_while_closed(new
 
     eventually(lambda: new_demo.get("/v1/balance").status == 200)
     operate(new_demo, "clock", "advance", "0s")
-    # An attempt that the crash has interrupted is repeated after ten minutes.
+    # An attempt that the crash has interrupted is reversed, which no advance waits for. It is
+    # repeated ten minutes after that.
+    payments = shop.v1.payment_intents
+    eventually(lambda: all(it.status != "processing" for it in payments.list({"limit": 99})))
     operate(new_demo, "clock", "advance", "1h")
     eventually(lambda: len(shop.v1.invoices.list({"status": "paid", "limit": 99}).data) == 12)
     for buyer in buyers:
@@ -165,11 +168,13 @@ def test_missed_days_are_billed_in_order_across_a_crash_but_not_while_closed(new
         periods = [it.lines.data[0].period for it in found]
         assert [it.end for it in periods[:-1]] == [it.start for it in periods[1:]]
         assert [it.number for it in found] == sorted(it.number for it in found)
+        assert [it.attempt_count for it in found[1:]] == [1, 1, 1]
         charges = shop.v1.charges.list({"customer": buyer})
         assert sum(it.amount_captured for it in charges) == 4 * 700
     operate(new_demo, "merchants", "reopen", closed.id)
     closed.key = operate(new_demo, "keys", "create", closed.id)["secret_key"]
-    assert len(closed.at(0).invoices.list().data) == 1
     operate(new_demo, "clock", "advance", "1d")
-    eventually(lambda: len(closed.at(0).charges.list().data) == 5)
+    wanted = ["paid", "draft", "draft", "draft", "paid"]
+    eventually(lambda: [it.status for it in closed.at(0).invoices.list()] == wanted)
+    assert len(closed.at(0).charges.list().data) == 2
     new_demo.assert_reconciled()

@@ -86,4 +86,29 @@ import Testing
         try check([closed, reopened])
         try check([AccountCommand.close(isForced: true), .reopen])
     }
+
+    @Test("an account remembers its last reopening in both modes, once all nodes can read that")
+    func reopening() throws {
+        func run(
+            _ commands: [AccountCommand], _ account: Account?, at now: Timestamp,
+            in version: ClusterVersion = ClusterFeature.billing.version
+        ) throws -> Account {
+            let last = try commands.reduce(account) {
+                try Account.decide(
+                    $1, on: $0, id: Fixture.merchant, now: now, in: version, testLead: 5000
+                ).get()
+            }
+            return try #require(last)
+        }
+        let close = AccountCommand.close(isForced: true)
+        let later = Samples.at.advanced(byMilliseconds: 60_000)
+        let closed = try run([.create(Samples.settings, keys: []), close], nil, at: Samples.at)
+        #expect(try run([.reopen], closed, at: later, in: .first).reopened == nil)
+        let again = try run([.reopen, close], closed, at: Samples.at)
+        let open = try run([.reopen], again, at: later)
+        #expect(open.reopened?.time(isLive: true) == later)
+        #expect(open.reopened?.time(isLive: false) == later.advanced(byMilliseconds: 5000))
+        #expect(try run([.reopen], open, at: Samples.at) == open)
+        for account in [again, open] { #expect(try Account(encoded: account.encoded) == account) }
+    }
 }

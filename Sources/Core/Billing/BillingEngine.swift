@@ -6,6 +6,7 @@ public import Primitives
 // - An invoice gets its one payment in the decision that finalizes it.
 // - No attempt is directed, and no invoice voided or paid otherwise, while an attempt is running.
 // - A customer's balance changes only together with a transaction of that amount.
+// - A period or an attempt that was due before a reopening is charged only by the merchant's wish.
 // - Only commands are refused. A timer's step takes what fits, and leaves the rest for later.
 
 /// Decides every change of subscriptions, invoices and customers' balances.

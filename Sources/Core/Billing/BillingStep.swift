@@ -79,6 +79,8 @@ public struct BillingContext: Sendable {
     public let entropy: [UInt8]
     /// SHA-256, by which ids and secrets are derived.
     public let digest: @Sendable ([UInt8]) -> [UInt8]
+    /// The merchant's last reopening, by the clock of the mode.
+    public var reopened: Timestamp?
     /// The rows that were loaded, also deleted ones; nil for one that does not exist.
     public var rows: [BillingNeed: MerchantRecord?] = [:]
 

@@ -85,6 +85,8 @@ struct BillingDesk: Sendable {
         var context = BillingContext(
             owner: owner, now: shard.clock.now(isLive: owner.isLive), seed: seed,
             entropy: entropy, digest: { sha256Digest(of: $0) })
+        let reopening = await shard.replica.account(owner.merchant)?.reopened
+        context.reopened = reopening?.time(isLive: owner.isLive)
         var rows: [MerchantRecord] = []
         while true {
             let needs: [BillingNeed]

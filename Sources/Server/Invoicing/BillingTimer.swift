@@ -67,7 +67,7 @@ struct BillingTimer {
             case .none, .running, .closing, .held: return nil
             }
         }
-        // A merchant may be reopened, and is then billed for again.
+        // A merchant may be reopened. The engine then leaves the overdue charges to it.
         if let closed = await shard.replica.account(record.merchant)?.closed {
             return min(max(now.milliseconds - closed.milliseconds, Self.hour), 24 * Self.hour)
         }

@@ -39,7 +39,9 @@ struct MerchantsReopenCommand: ParsableCommand {
               sunny merchants reopen --merchant acct_1a0… --dir /tmp/shop
 
             The merchant's team, OAuth clients and payment pages work again. Its keys stay \
-            revoked, and its webhook endpoints stay disabled.
+            revoked, and its webhook endpoints stay disabled. Its subscriptions resume within a \
+            day. Their periods that began during the closure get draft invoices, which are charged \
+            only if the merchant decides so.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")

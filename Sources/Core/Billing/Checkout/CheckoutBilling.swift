@@ -90,7 +90,7 @@ extension BillingContext {
     fileprivate func at(_ time: Timestamp) -> BillingContext {
         var next = BillingContext(
             owner: owner, now: time, seed: seed, entropy: entropy, digest: digest)
-        next.rows = rows
+        (next.rows, next.reopened) = (rows, reopened)
         return next
     }
 }

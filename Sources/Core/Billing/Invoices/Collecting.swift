@@ -38,6 +38,7 @@ struct Collecting {
         case .finalizes(let time):
             guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
             guard work.reaches(time, until: until) else { return }
+            guard !work.precedesReopening(time) else { return try stop(invoice) }
             if let pause = subscription?.collectionPause, invoice.reason != .manual {
                 try Finalizing(work: work).finalize(&invoice, under: pause)
             } else {
@@ -47,6 +48,7 @@ struct Collecting {
         case .scheduled(let time):
             guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
             guard work.reaches(time, until: until) else { return }
+            guard !work.precedesReopening(time) else { return try stop(invoice) }
             try attempt(&invoice, of: subscription, requested: nil)
         case .requested(let request):
             let isMoot = invoice.tentative != nil && subscription?.status.ended != nil

@@ -50,6 +50,13 @@ final class BillingWork {
 
     // MARK: The customer and its time
 
+    /// Whether a step of this time has waited through a closure of the merchant. The customer got
+    /// nothing meanwhile, so only the merchant may decide to charge. A test clock has its own time.
+    func precedesReopening(_ time: Timestamp) -> Bool {
+        guard let reopened = context.reopened, billing.testClock == nil else { return false }
+        return time < reopened.wholeSeconds
+    }
+
     /// Begins with a customer, who may be gone. The other rows are loaded in the same round.
     func open(_ id: CustomerID, alongWith others: [BillingNeed] = []) throws(BillingStop) {
         try load([.record(RecordID(.customer, id.stem))] + others)

@@ -47,6 +47,7 @@ struct SubscriptionInvoice {
 
     /// Lets a draft finalize itself an hour after a time, so that the merchant can still add items.
     func schedule(_ draft: Invoice, after time: Timestamp) {
+        guard !work.precedesReopening(time) else { return }
         var invoice = draft
         (invoice.autoAdvance, invoice.collection) = (true, .finalizes(at: time.adding(hours: 1)))
         work.put(invoice)

@@ -12,7 +12,7 @@ public import Primitives
 //   revokeKey a valid key       it ends now
 //   assign    the account       another identity at one link, or none
 //   close     the account       a closed one: its keys end now, and it takes no new ones
-//   reopen    the account       an open one
+//   reopen    the account       an open one, which remembers the time
 //   adopt     no account        an account that follows the nodes' files
 //   adopt     one that follows  the files' settings, and their keys in place of those before
 //
@@ -99,6 +99,15 @@ public struct Account: Hashable, Sendable {
     public private(set) var identities: [IdentityAssignment] = []
     /// Nil while it is open.
     public private(set) var closed: Timestamp?
+    /// Its last reopening by the clock of each mode. From version 23 of the cluster on.
+    public private(set) var reopened: Reopening?
+
+    public struct Reopening: Hashable, Sendable {
+        fileprivate let live: Timestamp
+        fileprivate let test: Timestamp
+
+        public func time(isLive: Bool) -> Timestamp { isLive ? live : test }
+    }
 
     /// Keys that work at a time: one for each of a large shop's services.
     public static let keyCountMax = 200
@@ -117,9 +126,10 @@ public struct Account: Hashable, Sendable {
     }
 
     /// The account after a command.
+    /// - Parameter testLead: the milliseconds by which test mode is ahead of `now`.
     public static func decide(
         _ command: AccountCommand, on account: Account?, id: MerchantID, now: Timestamp,
-        maker: Maker? = nil, in cluster: ClusterVersion = .first
+        maker: Maker? = nil, in cluster: ClusterVersion = .first, testLead: Int64 = 0
     ) -> Result<Account, AccountRefusal> {
         func add(_ draft: APIKeyDraft, to account: inout Account) -> AccountRefusal? {
             var guardsSecrets = false
@@ -179,6 +189,9 @@ public struct Account: Hashable, Sendable {
         case .reopen:
             guard account.closed != nil else { return .success(account) }
             next.closed = nil
+            if cluster.supports(.billing) {
+                next.reopened = Reopening(live: now, test: now.advanced(byMilliseconds: testLead))
+            }
         }
         return .success(next)
     }
@@ -336,12 +349,15 @@ extension AccountCommand: BinaryCodable {
 extension Account: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, created, version, settings)
-        // Bit 1 says that the identities follow, and bit 2 the time of its closing.
+        // Bit 1 says that the identities follow, bit 2 the time of its closing, and bit 3 the
+        // times of its reopening.
         var flags: UInt8 = (followsFiles ? 1 : 0) | (identities.isEmpty ? 0 : 2)
         if closed != nil { flags |= 4 }
+        if reopened != nil { flags |= 8 }
         writer.fields(keys, UInt64(lastKeyNumber), flags)
         if !identities.isEmpty { writer.fields(identities) }
         if let closed { writer.fields(closed) }
+        if let reopened { writer.fields(reopened.live, reopened.test) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -353,10 +369,13 @@ extension Account: BinaryCodable {
         lastKeyNumber = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
-        guard flags < 8 else { throw .invalid(what: "account", offset: start) }
+        guard flags < 16 else { throw .invalid(what: "account", offset: start) }
         followsFiles = flags & 1 != 0
         if flags & 2 != 0 { identities = try reader.field() }
         if flags & 4 != 0 { closed = try reader.field(Timestamp.self) }
+        if flags & 8 != 0 {
+            reopened = Reopening(live: try reader.field(), test: try reader.field())
+        }
         guard identities.isEmpty == (flags & 2 == 0) else {
             throw .invalid(what: "account", offset: start)
         }

@@ -17,12 +17,13 @@ struct ChangeAccount: RecordCommand {
         let now = shard.clock.nextStamp()
         let next = try Account.decide(
             command, on: account, id: id, now: now, maker: context.namedMaker,
-            in: shard.host.clusterVersion
+            in: shard.host.clusterVersion, testLead: shard.clock.testLead
         ).mapError { Refusal.object(.account($0)) }.get()
         // Nothing new in the nodes' files.
         if let account, next.version == account.version {
             return .commit([], showing: .account(account))
         }
+        if next.reopened != nil { shard.host.noteInUse(.billing) }
         if case .assign = command {
             let marks = MoveMarks(from: account, to: next, in: shard)
             guard await marks.announce(in: shard) else { return .reply(.failure(.unavailable)) }
