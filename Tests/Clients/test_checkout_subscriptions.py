@@ -23,9 +23,11 @@ from support.machines import commands
 from support.money import Merchant
 from support.payers import session_id, shown
 from support.processor_pages import ENTRIES, without_numbers
-from support.processors import KINDS, running_demo
-from support.site import Site, SiteCluster
+from support.processors import KINDS, running_demo, running_processor
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
+from test_processor_books import cluster_at
+from test_restore_window import lost_after, opened
 
 DAY = 86_400
 LANGUAGES = [
@@ -475,6 +477,49 @@ def test_each_charge_has_one_subscription_after_kills_and_a_restore(site: Site) 
     copy.adopt()
     assert sold(copy.v1) == before
     copy.assert_reconciled()
+
+
+@pytest.mark.long
+def test_a_charge_beyond_the_archive_gets_its_subscription_or_a_break(
+    site: Site, tmp_path: Path
+) -> None:
+    with running_processor("stripe", tmp_path / "stripe") as processor:
+        original = cluster_at(site, processor)
+        v1 = original.v1
+        price = eventually(lambda: plan(v1, 4000))
+        coupon = v1.coupons.create({"percent_off": 50, "duration": "once"}).id
+        known = sell(v1, price, customer_email=EMAIL, discounts=[{"coupon": coupon}])
+        coded, text = sell(v1, price, allow_promotion_codes=True), code(v1).code
+        link = v1.payment_links.create({"line_items": lines(price)})
+        form = new_form(known.url)
+
+        def pay() -> None:
+            for url in (known.url, with_code(coded.url, text), link.url):
+                send_form(url)
+            eventually(lambda: len(v1.subscriptions.list().data) == 3)
+
+        copy = lost_after(original, pay)
+        opened(copy)
+        copy.await_all_ready()
+        v1 = copy.v1
+        made, paid = completed(v1, known.url), copy.payments()
+        assert (made.payment_status, made.customer.email) == ("paid", EMAIL)
+        assert (made.subscription.status, made.subscription.default_payment_method) == (
+            "active",
+            None,
+        )
+        assert (made.invoice.status, made.invoice.amount_paid) == ("paid", 2000)
+        assert paid[2000].customer == made.customer.id
+        assert v1.coupons.retrieve(coupon).times_redeemed == 1
+        eventually(lambda: v1.checkout.sessions.retrieve(coded.id).status == "expired")
+        send_form(known.url, form, copy.base)
+
+        def breaks() -> set[str]:
+            must("clock", "advance", "1h", *copy.asked)
+            return {it["id"] for it in must("settlement", "breaks", *copy.asked)}
+
+        assert eventually(breaks) == {f"{paid[it].id}:unclaimed" for it in (3000, 4000)}
+        assert len(v1.charges.list().data) == 3 and len(v1.subscriptions.list().data) == 1
 
 
 @pytest.mark.long

@@ -4,8 +4,8 @@ import Gateway
 import Payments
 import Primitives
 
-/// Ends the part of a session that its form has left open: creates its subscription, or gives its
-/// redemption back. It may be repeated.
+/// Ends the part of a session that its form has left open: creates its subscription, takes the
+/// charge that a restore has adopted, or gives its redemption back. It may be repeated.
 struct SettleSession: RecordCommand {
     let id: SessionID
     /// Whether the page has seen its card fail, so that the hold need not run out.
@@ -22,9 +22,36 @@ struct SettleSession: RecordCommand {
         case .subscribing(let since, let isCaptured):
             return try await subscribe(
                 session, since: since, wasCaptured: isCaptured, in: context.shard)
-        case .open, .expired: return await release(session, in: context.shard)
+        case .open, .expired:
+            if let change = await adopt(session, in: context.shard) { return change }
+            return await release(session, in: context.shard)
         case .complete: return .reply(.showing(session.record))
         }
+    }
+
+    /// Nil unless a restore has adopted a charge that the session has not followed.
+    private func adopt(_ session: CheckoutSession, in shard: ShardGateway) async -> Change? {
+        guard await shard.openedAt != nil, let order = session.terms.subscription,
+            let payment = await shard.replica.payment(PaymentID(stem: session.intent)),
+            payment.statusName == .succeeded
+        else { return nil }
+        guard let next = session.adopting(payment, id.agreement, customer: id.lostCustomer) else {
+            // Its intent takes no further card, and `LostSales` reports the charge.
+            guard session.setup == nil, case .success(let ended) = session.expiring(.untried)
+            else { return nil }
+            return .commit([ended.fact(told: .sessionExpired)], showing: ended.record)
+        }
+        var redemptions = Redemptions(shard)
+        if order.agreement?.heldUntil == nil { await redemptions.take(order.quote) }
+        var facts = await shard.sessions.updateCustomer(of: id, CheckoutProgress(payment))
+        var terms = payment.terms
+        (terms.details.session, terms.details.customer) = (id, next.terms.customer)
+        terms.details.invoice = next.terms.subscription?.agreement?.invoice
+        if terms != payment.terms {
+            let events = [PaymentEvent.updated(terms, method: nil)]
+            facts.append(.payment(PaymentScope(payment), base: payment.version, events: events))
+        }
+        return .commit(facts + redemptions.facts + [next.fact(told: nil)], showing: next.record)
     }
 
     private func release(_ session: CheckoutSession, in shard: ShardGateway) async -> Change {
@@ -52,6 +79,8 @@ struct SettleSession: RecordCommand {
         var (payment, method) = (Payment?.none, PaymentMethod?.none)
         if let id = session.payment { payment = await shard.replica.payment(id) }
         if let id = session.cards.last { method = await shard.replica.method(id) }
+        // The card of an adopted charge has no number.
+        if method?.owner == .detached, await shard.openedAt != nil { method = nil }
         // A restore may have lost the payment, and have kept the session that tells of its money.
         let isLost = payment.map { $0.attempts.last?.method.id != session.cards.last } ?? true
         var start = CheckoutBilling.Start(at: since, method: method?.id)

@@ -2,7 +2,7 @@ import Cluster
 package import Environment
 package import Gateway
 package import Payments
-import Primitives
+package import Primitives
 
 /// Runs the sessions and links that sell subscriptions, and the discounts of single payments. Their
 /// cards are the gateway's, as those of every session.
@@ -20,10 +20,36 @@ package actor SubscriberService: SubscriberRole {
     }
     private let shard: ShardGateway
     private var isOpen = false
+    private var lostSales: LostSales
+    /// Whether a restore may have adopted a charge since the last search.
+    private var hasAdoptions = false
 
-    package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+    package init(_ shard: ShardGateway) {
+        (self.shard, loop) = (shard, shard.loop)
+        lostSales = LostSales(shard)
+    }
 
-    package func open() { isOpen = true }
+    package func open() async {
+        isOpen = true
+        guard let opened = await shard.openedAt else { return }
+        let end = opened.advanced(byMilliseconds: LostSales.searchMilliseconds)
+        if shard.clock.nextStamp() < end { hasAdoptions = true }
+    }
+
+    /// Rounds of chores do not overlap.
+    package func doChores() async {
+        var sales = lostSales
+        if hasAdoptions {
+            hasAdoptions = false
+            if await !sales.search() { hasAdoptions = true }
+        }
+        await sales.report()
+        lostSales = sales
+    }
+
+    package func nextWork() -> Timestamp? {
+        hasAdoptions || lostSales.isWaiting ? shard.clock.nextStamp() : nil
+    }
 
     package func run(_ command: SubscribeCommand, in context: CommandContext) async -> CommandReply
     {
@@ -87,6 +113,7 @@ package actor SubscriberService: SubscriberRole {
 
     /// The payer waits, so the scheduler's next tick would be too late.
     package nonisolated func committed(_ events: [ShardEvent]) {
+        for case .backup(.adopted) in events { onLoop { $0.hasAdoptions = true } }
         for case .recordChanged(.checkout(.session(let session)), _) in events {
             let isHeld = session.terms.quoted?.agreement?.heldUntil != nil
             guard session.isSubscribing || session.status == .expired && isHeld else { continue }

@@ -41,7 +41,7 @@ actor RestoreGuard: LoopActor {
     /// The charges that one verdict reads of a list. An invoice with more is held.
     private static let chargeCountMax = 1000
     /// Twice the scheduler's longest backoff: every waiting invoice has had its turn to claim.
-    private static let claimMilliseconds: Int64 = 600_000
+    static let claimMilliseconds: Int64 = 600_000
     /// Twice the time of the slowest records. An invoice is held then, so that its merchant knows.
     private static let waitMilliseconds = 14 * CivilDay.milliseconds
     /// Reading all open breaks for each invoice of a night would take too long.

@@ -109,6 +109,9 @@ extension SessionID {
     /// The stem of the session's intent.
     package var intent: IdentifierStem { stem.derived(for: "intent") }
 
+    /// In place of the customer of a form that a restore has lost.
+    package var lostCustomer: CustomerID { CustomerID(stem: stem.derived(for: "customer")) }
+
     package var agreement: SubscriptionOrder.Agreement {
         SubscriptionOrder.Agreement(
             subscription: SubscriptionID(stem: stem.derived(for: "subscription")),
