@@ -324,6 +324,28 @@ def test_a_capture_that_fails_late_is_booked_back(demo: ProcessorDemo) -> None:
     operate(demo, "settlement", "resolve", found["id"], "--note", "the shop knows")
 
 
+def test_the_customer_owes_an_invoice_whose_capture_fails_late(demo: ProcessorDemo) -> None:
+    shop = Merchant(demo, "manual")
+    v1, customer = shop.v1, shop.v1.customers.create().id
+    card = v1.payment_methods.attach("pm_card_visa", {"customer": customer}).id
+    form = {"customer": customer, "currency": "eur", "default_payment_method": card}
+    first = v1.invoices.create(form).id
+    item = {"customer": customer, "currency": "eur", "amount": 4200, "invoice": first}
+    v1.invoice_items.create(item)
+    number = v1.invoices.pay(first).number
+    eventually(lambda: shop.balance("eur") == (4170, 0))
+    demo.processor("adyen").control("fail-captures")
+    [found] = eventually(lambda: breaks(demo))
+    operate(demo, "settlement", "resolve", found["id"], "--note", "the shop knows")
+    [debt] = v1.customers.balance_transactions.list(customer).data
+    assert (debt.type, debt.amount, debt.invoice) == ("adjustment", 4200, first)
+    assert debt.description == f"Failed payment of invoice {number}"
+    assert v1.invoices.retrieve(first).status == "paid"
+    assert v1.invoices.pay(v1.invoices.create(form).id).amount_paid == 4200
+    assert v1.customers.retrieve(customer).balance == 0
+    eventually(lambda: shop.balance("eur") == (4170, 0))
+
+
 def test_money_that_the_processor_pays_the_merchant_is_never_paid_again(
     demo: ProcessorDemo,
 ) -> None:

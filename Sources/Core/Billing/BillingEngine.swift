@@ -7,6 +7,7 @@ public import Primitives
 // - No attempt is directed, and no invoice voided or paid otherwise, while an attempt is running.
 // - A customer's balance changes only together with a transaction of that amount.
 // - A period or an attempt that was due before a reopening is charged only by the merchant's wish.
+// - Money that a payment loses after its success becomes its customer's debt, once.
 // - Only commands are refused. A timer's step takes what fits, and leaves the rest for later.
 
 /// Decides every change of subscriptions, invoices and customers' balances.
@@ -78,6 +79,10 @@ public enum BillingEngine {
         case .adopt(let id, let payment, let amount):
             guard var invoice = try open(id, in: work) else { return }
             try restored.adopt(payment, of: amount, for: &invoice)
+            work.put(invoice)
+        case .recount(let id, let payment, let amount):
+            guard var invoice = try open(id, in: work) else { return }
+            Settling(work: work).recount(payment, as: amount, for: &invoice)
             work.put(invoice)
         case .customer(let customer, let update):
             try CustomerCommands(work: work).store(customer, update)

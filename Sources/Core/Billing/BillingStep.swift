@@ -21,6 +21,8 @@ public enum BillingInput: Sendable {
     case hold(InvoiceID)
     /// A payment that a restore has adopted pays the invoice, in place of its own.
     case adopt(InvoiceID, PaymentID, amount: Int64)
+    /// The present amount of a payment whose money the invoice has taken. It may be repeated.
+    case recount(InvoiceID, PaymentID, amount: Int64)
     /// Stores and tells this new or next version of a customer, with the update applied.
     case customer(Customer, CustomerBillingUpdate)
     /// Ends the subscriptions and timers of a customer, whose deletion the same entry stores.

@@ -1,4 +1,5 @@
 public import Payments
+import Primitives
 
 extension CollectionProgress {
     /// The attempts from which on an interruption counts as a failure. The rest of a payment's
@@ -33,6 +34,32 @@ extension CollectionProgress {
         self.init(state, version: payment.version, method: method)
         self.isInterrupted = isInterrupted
         chargeNumber = payment.latestChargedAttempt?.number
+    }
+}
+
+extension BillingInput {
+    /// Nil unless the payment's money differs from the invoice's receipt of it.
+    public init?(recounting payment: Payment, of invoice: Invoice) {
+        guard let receipt = invoice.receipts.first(where: { $0.payment == payment.id }),
+            let amount = payment.amountForInvoice, amount != receipt.amount
+        else { return nil }
+        self = .recount(invoice.id, payment.id, amount: amount)
+    }
+}
+
+extension Payment {
+    /// The amount that its customer does not owe again. Refunds and disputes leave it as it is.
+    ///
+    /// Nil without a capture: a restore may have lost the success that an invoice knows of.
+    fileprivate var amountForInvoice: Int64? {
+        guard amountCaptured > 0, statusName == .succeeded || statusName == .canceled
+        else { return nil }
+        guard amountReceived == 0, case .refused(let code, let time)? = captureEffect?.state
+        else { return amountReceived }
+        // The merchant has waived the refunds that failed with the capture. One that was paid is
+        // with the customer, who so owes the whole amount.
+        let waived = refunds.filter { $0.state == .failed(.refused(responseCode: code), at: time) }
+        return waived.reduce(0) { $0 + $1.amount }
     }
 }
 

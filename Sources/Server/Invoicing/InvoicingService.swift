@@ -76,6 +76,12 @@ package actor InvoicingService: BillingRole {
         await collector.follow(payment.id, of: invoice.id)
     }
 
+    package func recount(_ payment: Payment) async {
+        guard let found = await InvoicePayment(shard).recount(of: payment) else { return }
+        _ = await BillingDesk(shard, of: found.invoice.owner)
+            .commit(found.input, of: found.invoice.customer)
+    }
+
     package func lanes(ending id: CustomerID, of owner: MerchantMode) async -> [Lane] {
         guard await hasBilling(id, of: owner) else { return [] }
         return await BillingDesk(shard, of: owner).lanes(for: .customerDeleted(id))

@@ -30,22 +30,27 @@ struct CustomerBalance {
         work.billing.currency == currency ? work.billing.balance : 0
     }
 
-    /// Books an amount that an invoice leaves to later ones; at most once for each reason.
-    func carry(_ amount: Int64, from invoice: Invoice, as reason: CustomerTransaction.Reason) {
+    /// Books an amount that an invoice leaves to later ones; at most once for each reason, or for
+    /// each key.
+    func carry(
+        _ amount: Int64, from invoice: Invoice, as reason: CustomerTransaction.Reason,
+        key: String? = nil, description: String? = nil
+    ) {
         guard amount != 0, !work.isCustomerGone else { return }
-        let stem = work.ids.stem(reason.rawValue, of: invoice.id)
+        let stem = work.ids.stem(key ?? reason.rawValue, of: invoice.id)
         if work.billing.currency == nil { work.billing.currency = invoice.currency }
         guard work.billing.currency == invoice.currency else {
             // The balance is in another currency, so the amount waits as an item.
             var billed = BilledAmount(
                 amount: amount, period: Period(start: work.now, end: work.now))
-            (billed.description, billed.isDiscountable) = ("Balance of an earlier invoice", false)
+            billed.description = description ?? "Balance of an earlier invoice"
+            billed.isDiscountable = false
             let items = PendingItems(work: work)
             return items.add(
                 items.make(billed, in: invoice.currency, id: InvoiceItemID(stem: stem)))
         }
         var transaction = book(amount, in: invoice.currency, reason, id: .init(stem: stem))
-        transaction.invoice = invoice.id
+        (transaction.invoice, transaction.description) = (invoice.id, description)
         work.put(.customerTransaction(transaction))
     }
 

@@ -172,7 +172,7 @@ struct Collecting {
         guard invoice.finalization != nil else { return }
         let isPaidByPayment = if case .paid(_, false) = invoice.status { true } else { false }
         if case .succeeded(let amount) = progress.state, !isPaidByPayment {
-            Settling(work: work).credit(amount, for: &invoice)
+            Settling(work: work).credit(amount, of: invoice.payment, for: &invoice)
             invoice.collection = .none
         } else if progress.state == .canceled {
             invoice.collection = .none

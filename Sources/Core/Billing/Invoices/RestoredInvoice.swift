@@ -33,7 +33,7 @@ struct RestoredInvoice {
         if case .paid(_, false) = invoice.status, own == payment { return }
         // An attempt of its own payment that is running may bring the money once more.
         guard invoice.takesMoney, own == payment || !invoice.isRunning else {
-            return settling.credit(amount, for: &invoice)
+            return settling.credit(amount, of: payment, for: &invoice)
         }
         invoice.finalization?.payment = payment
         try TentativeInvoice(work: work).confirm(&invoice)

@@ -12,6 +12,7 @@ struct Settling {
         work.tell(.invoicePaid, invoice.id.row)
         work.tell(.invoicePaymentSucceeded, invoice.id.row)
         if amount > 0 {
+            note(amount, of: invoice.payment, in: &invoice)
             work.tell(.invoicePaymentPaid, invoice.id.row)
             (work.billing.hasPaid, invoice.attemptCount) = (true, max(1, invoice.attemptCount))
         }
@@ -55,10 +56,28 @@ struct Settling {
     }
 
     /// Gives the customer money that has arrived for an invoice that takes none.
-    func credit(_ amount: Int64, for invoice: inout Invoice) {
+    func credit(_ amount: Int64, of payment: PaymentID?, for invoice: inout Invoice) {
         guard invoice.amountOverpaid == 0 else { return }
         invoice.amountOverpaid = amount
+        note(amount, of: payment, in: &invoice)
         CustomerBalance(work: work).carry(-amount, from: invoice, as: .invoiceOverpaid)
+    }
+
+    /// Books the money that a payment has lost since its success as a debt, and takes that back if
+    /// the money comes after all. Clients take `paid` as final, so the status stays.
+    func recount(_ payment: PaymentID, as amount: Int64, for invoice: inout Invoice) {
+        guard let place = invoice.receipts.firstIndex(where: { $0.payment == payment })
+        else { return }
+        let lost = invoice.receipts[place].amount - amount
+        invoice.receipts[place].amount = amount
+        let name = invoice.number ?? "\(invoice.id)"
+        CustomerBalance(work: work).carry(
+            lost, from: invoice, as: .adjustment, key: "recount \(invoice.version)",
+            description: "\(lost > 0 ? "Failed" : "Recovered") payment of invoice \(name)")
+    }
+
+    private func note(_ amount: Int64, of payment: PaymentID?, in invoice: inout Invoice) {
+        if let payment { invoice.receipts.append(.init(payment: payment, amount: amount)) }
     }
 
     private func close(_ invoice: inout Invoice, cancelsPayment: Bool) {

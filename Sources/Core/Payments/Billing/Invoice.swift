@@ -91,6 +91,18 @@ public struct Invoice: Hashable, Sendable {
         public init() {}
     }
 
+    /// The money of a payment that has paid the invoice, or was credited to its customer.
+    public struct Receipt: Hashable, Sendable {
+        public let payment: PaymentID
+        /// Each later change of it is booked to the customer's balance.
+        public var amount: Int64
+
+        public init(payment: PaymentID, amount: Int64) {
+            self.payment = payment
+            self.amount = amount
+        }
+    }
+
     /// The party that an attempt waits for, after its first answer.
     public enum Wait: String, Sendable, BinaryCodable {
         /// To pass a challenge.
@@ -134,6 +146,8 @@ public struct Invoice: Hashable, Sendable {
     public var amountPaid: Int64 = 0
     /// Money that has arrived beyond the amount due, and has gone to the customer's balance.
     public var amountOverpaid: Int64 = 0
+    /// At most two, as an invoice is paid once and credits its customer once.
+    public var receipts: [Receipt] = []
     /// Whether an attempt has begun, or none was needed.
     public var isAttempted = false
     /// The first attempt and the automatic ones.
@@ -324,7 +338,7 @@ extension Invoice: BinaryCodable {
         writer.fields(refusedMethod, defaultMethod, markedUncollectible, recipient)
         writer.fields(shipping, taxExemption, description, footer)
         writer.fields(statementDescriptor, customFields, metadata, isErased)
-        writer.fields(taxIDs)
+        writer.fields(taxIDs, receipts)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -373,6 +387,18 @@ extension Invoice: BinaryCodable {
         metadata = try reader.field()
         isErased = try reader.field()
         taxIDs = try reader.field()
+        receipts = try reader.field()
+    }
+}
+
+extension Invoice.Receipt: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(payment, amount)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        payment = try reader.field()
+        amount = try reader.field()
     }
 }
 

@@ -46,6 +46,10 @@ package protocol BillingRole: ShardService {
     nonisolated var participant: any PaymentParticipant { get }
     /// Lets an invoice follow a payment that a closed shard has adopted money into.
     func follow(_ payment: Payment) async
+    /// Books the money that a payment is about to lose or regain to its invoice's customer. It
+    /// precedes an entry without participants: a new leader gets that entry's cause again, and
+    /// would never learn of a step that had to follow it.
+    func recount(_ payment: Payment) async
     /// Runs a command that the gateway leaves to it; nil for any other.
     func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply?
     func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply

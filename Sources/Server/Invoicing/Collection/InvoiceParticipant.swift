@@ -14,6 +14,7 @@ struct InvoiceParticipant: CollectingParticipant {
     func followsOthers(on payment: Payment) -> Bool { true }
 
     func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] {
+        if let found = await recount(in: step, shard) { return [.customer(found.invoice.customer)] }
         guard let invoice = await invoice(in: step, shard) else { return [] }
         guard invoice.tentative != nil else { return [.customer(invoice.customer)] }
         // Its end may change coupons and their codes, and a command is not decided yet.
@@ -29,6 +30,13 @@ struct InvoiceParticipant: CollectingParticipant {
                 .lanes(for: .payment(invoice.id, progress))
         }
         return lanes
+    }
+
+    /// No command takes money from a payment, and a command's lanes precede its decision.
+    private func recount(in step: PaymentStep, _ shard: ShardGateway) async
+        -> (input: BillingInput, invoice: Invoice)?
+    {
+        step.isCommand ? nil : await InvoicePayment(shard).recount(of: step.new)
     }
 
     /// Nil also for the refunds, disputes and settlements of a payment that has paid its invoice.
@@ -141,6 +149,11 @@ struct InvoiceParticipant: CollectingParticipant {
     // MARK: Following
 
     func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
+        if let found = await recount(in: step, shard) {
+            let desk = BillingDesk(shard, of: found.invoice.owner)
+            guard let decision = try? await desk.decide(found.input) else { return [] }
+            return await desk.facts(of: decision)
+        }
         guard let invoice = await invoice(in: step, shard) else { return [] }
         let isDirected = if case .attempt? = errand?.directive { true } else { false }
         let desk = BillingDesk(shard, of: invoice.owner)

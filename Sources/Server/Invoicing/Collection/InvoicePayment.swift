@@ -1,8 +1,10 @@
 import Billing
+import Clearing
 import Cluster
 import Gateway
 import Payments
 import Primitives
+import StateStore
 import Vault
 import WebWire
 
@@ -67,6 +69,27 @@ struct InvoicePayment {
         let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
         let isOwn = payment.terms.details.session != nil || ids.payment(of: id) == payment.id
         return isOwn ? invoice : nil
+    }
+
+    /// The input for a payment that has lost or regained money which its invoice has taken, also
+    /// in place of the invoice's own payment.
+    func recount(of payment: Payment) async -> (input: BillingInput, invoice: Invoice)? {
+        guard payment.amountCaptured > 0, let id = await invoiceID(of: payment),
+            let invoice: Invoice = await shard.replica.stored(id.stem),
+            let input = BillingInput(recounting: payment, of: invoice)
+        else { return nil }
+        return (input, invoice)
+    }
+
+    /// A stand-in that has paid in an entry of the invoice's own payment does not name the invoice.
+    private func invoiceID(of payment: Payment) async -> InvoiceID? {
+        if let id = payment.terms.details.invoice { return id }
+        guard payment.id == payment.id.standIn else { return nil }
+        let key = AggregateKey.backup(WatchedCharge(payment, .lost).id, in: shard.group)
+        guard case .backup(.charge(let charge))? = await shard.replica.fetch(key),
+            let namesake = charge.namesake
+        else { return nil }
+        return await shard.replica.payment(namesake)?.terms.details.invoice
     }
 
     /// The engine's input for a payment's newest state.

@@ -183,6 +183,7 @@ extension Adopter {
         if let known {
             var clearing = PaymentClearing(known, in: context, window: window)
             try clearing.adopt(record)
+            await shard.billing?.recount(clearing.payment)
             return clerk.facts(of: (clearing.payment, clearing.events))
                 + clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         }

@@ -240,7 +240,9 @@ struct Bookkeeper {
             line, attempt: place.number, hasFailed: hasFailed, casePrefixes: prefixes)
     }
 
-    func facts(of held: Held, besides rows: [MoneyRow] = []) async -> [ShardEvent] {
+    func facts(of held: Held, besides rows: [MoneyRow] = [], isTrial: Bool = false) async
+        -> [ShardEvent]
+    {
         let ended = held.flatMap { $1.endedBreaks }
         var breaks =
             held.compactMap { $1.payment.refusal(in: $1.events).map(MoneyRow.break) }
@@ -250,15 +252,18 @@ struct Bookkeeper {
                 of: clearing, besides: rows)
         }
         return held.compactMap { $1.fact } + (breaks.isEmpty ? [] : [.stored(breaks)])
-            + (await consequences(of: held))
+            + (await consequences(of: held, isTrial: isTrial))
     }
 
     /// The facts that go with lines: the end of a session's wait, and the breaks of surpluses and
-    /// doubles.
-    func consequences(of held: Held) async -> [ShardEvent] {
+    /// doubles. A customer's debt for an invoice's failed capture is committed here, before them.
+    func consequences(of held: Held, isTrial: Bool = false) async -> [ShardEvent] {
         var facts: [ShardEvent] = []
         for (_, clearing) in held {
             let (before, payment) = (clearing.original, clearing.payment)
+            if !isTrial, before.amountReceived != payment.amountReceived {
+                await shard.billing?.recount(payment)
+            }
             if let session = payment.terms.details.session, before.status != payment.status,
                 payment.attempts.last?.isRegional == true
             {

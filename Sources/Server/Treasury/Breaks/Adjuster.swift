@@ -48,7 +48,7 @@ struct Adjuster {
             held = actor
             do {
                 adjustment = try clearing.take(booking)
-                facts = await self.facts(of: clearing, actor)
+                facts = await self.facts(of: clearing, actor, isTrial: isTrial)
             } catch { refusal = BreakAnswer(error) }
         }
         let record = MoneyRecord.adjustment(refusal == nil ? adjustment : adjustment.voided)
@@ -60,7 +60,9 @@ struct Adjuster {
     }
 
     /// The events of a payment, with all that follows from them as from a line.
-    func facts(of clearing: PaymentClearing, _ actor: TransactionActor) async -> [ShardEvent] {
-        await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
+    func facts(of clearing: PaymentClearing, _ actor: TransactionActor, isTrial: Bool) async
+        -> [ShardEvent]
+    {
+        await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)], isTrial: isTrial)
     }
 }

@@ -328,7 +328,8 @@ struct BreakDesk {
             var refusal = clearing.payment.refusal(in: clearing.events)
             refusal?.resolution = resolution
             let rows = ([refusal, found] as [ClearingBreak?]).compactMap { $0.map(MoneyRow.break) }
-            let facts = await Adjuster(treasury: treasury).facts(of: clearing, actor)
+            let facts = await Adjuster(treasury: treasury)
+                .facts(of: clearing, actor, isTrial: isTrial)
             answer = await commit(facts + [.stored(rows)], isTrial) ? done : nil
         } catch { answer = BreakAnswer(error) }
         await actor.release()

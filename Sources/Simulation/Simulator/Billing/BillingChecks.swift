@@ -101,6 +101,12 @@ struct BillingChecks {
             guard isCharged(invoice) == needsCharge else {
                 return "P2 \(invoice.id) is paid, and has \(charges[invoice.subject] ?? [])"
             }
+            // No capture of this scenario fails, so its customers never owe a charge again.
+            if let receipt = invoice.receipts.first(where: { $0.payment == invoice.payment }),
+                receipt.amount != invoice.amountPaid
+            {
+                return "P2 \(invoice.id) was charged, and is owed again"
+            }
         } else if isCharged(invoice) {
             return "P1 \(invoice.id) was charged, and is \(invoice.status)"
         }
