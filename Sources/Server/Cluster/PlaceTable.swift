@@ -10,6 +10,8 @@ struct PlaceTable: Sendable {
     private struct Mark {
         /// Nil at a free place.
         var key: AggregateKey?
+        /// Says the same without a copy of the key, as an eviction asks every place.
+        var isFree = false
         var isDirty = false
         var isWriting = false
         /// Changed since the last `takeWindow`.
@@ -19,7 +21,7 @@ struct PlaceTable: Sendable {
         /// The last use, by the table's own counter.
         var usedAt: UInt64
 
-        var mayGo: Bool { key != nil && !isDirty && !isWriting && !isInWindow }
+        var mayGo: Bool { !isFree && !isDirty && !isWriting && !isInWindow }
     }
 
     private var index = PlaceIndex()
@@ -156,7 +158,7 @@ struct PlaceTable: Sendable {
         }
         for place in uses.indices where uses[place] <= low {
             index.remove(place, hash: key(at: place).shortHash)
-            marks[place].key = nil
+            (marks[place].key, marks[place].isFree) = (nil, true)
             free.append(place)
         }
     }
