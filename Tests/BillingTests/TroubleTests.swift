@@ -276,4 +276,33 @@ struct TroubleTests {
         #expect(world.billing.balance == 0)
         #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
     }
+
+    @Test("an adopted payment that was credited during an attempt pays only in place of its credit")
+    func adoptedDuringAttempt() throws {
+        let id = try world.draft(1000)
+        try world.finalize(id)
+        let payment = PaymentID(stem: world.stem())
+        try world.report(.pending, of: id)
+        try world.give(.adopt(id, payment, amount: 1000))
+        #expect(world.billing.balance == -1000 && world[id].status == .open)
+        try world.report(.failed(isFinal: false, needsAuthentication: false), of: id)
+        try world.give(.adopt(id, payment, amount: 1000))
+        #expect(world[id].amountPaid == 1000 && world[id].amountOverpaid == 0)
+        #expect(world.billing.balance == 0)
+    }
+
+    @Test("the invoices and payments of one night sort as their subscriptions do")
+    func order() throws {
+        let price = world.price(1000)
+        for _ in 0..<8 { _ = try world.subscribe(price) }
+        try world.advance(days: 32)
+        let renewals = world.invoices.suffix(8)
+        func places(by stem: (Invoice) -> IdentifierStem?) -> [String] {
+            renewals.sorted { stem($0)?.text ?? "" < stem($1)?.text ?? "" }
+                .compactMap { $0.subscription.map { String($0.stem.text.prefix(5)) } }
+        }
+        let expected = places { $0.subscription?.stem }
+        #expect(Set(expected).count > 4)
+        #expect(places { $0.id.stem } == expected && places { $0.payment?.stem } == expected)
+    }
 }

@@ -20,8 +20,11 @@ public struct BillingIDs: Sendable {
             time.insert(Base62.alphabet[Int(rest % 62)], at: 0)
             rest /= 62
         }
+        // Two of the subscription's keep a night's invoices and payments in its order, so that the
+        // scheduler changes neighbouring rows together.
+        let order = subscription.stem.text.utf8.dropFirst(slot.count).prefix(2)
         let source = subscription.encoded + start.encoded
-        return InvoiceID(stem: stem("renewal", source, beginning: slot + time))
+        return InvoiceID(stem: stem("renewal", source, beginning: slot + time + order))
     }
 
     /// The one payment that the finalization of an invoice creates.
@@ -31,7 +34,7 @@ public struct BillingIDs: Sendable {
 
     /// A stem beside the invoice's, for something that the invoice has at most once.
     func stem(_ purpose: String, of invoice: InvoiceID) -> IdentifierStem {
-        stem(purpose, invoice.encoded, beginning: Array(invoice.stem.text.utf8.prefix(7)))
+        stem(purpose, invoice.encoded, beginning: Array(invoice.stem.text.utf8.prefix(9)))
     }
 
     func stem(_ purpose: String, _ source: [UInt8]) -> IdentifierStem {

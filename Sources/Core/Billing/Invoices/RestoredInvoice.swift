@@ -35,6 +35,7 @@ struct RestoredInvoice {
         guard invoice.takesMoney, own == payment || !invoice.isRunning else {
             return settling.credit(amount, of: payment, for: &invoice)
         }
+        settling.withdrawCredit(of: payment, for: &invoice)
         invoice.finalization?.payment = payment
         try TentativeInvoice(work: work).confirm(&invoice)
         try settling.pay(&invoice, amount: amount)

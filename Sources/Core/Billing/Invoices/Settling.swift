@@ -60,7 +60,18 @@ struct Settling {
         guard invoice.amountOverpaid == 0 else { return }
         invoice.amountOverpaid = amount
         note(amount, of: payment, in: &invoice)
-        CustomerBalance(work: work).carry(-amount, from: invoice, as: .invoiceOverpaid)
+        CustomerBalance(work: work).carry(
+            -amount, from: invoice, as: .invoiceOverpaid, key: "credit \(invoice.version)")
+    }
+
+    /// Takes back the credit of a payment that pays the invoice after all.
+    func withdrawCredit(of payment: PaymentID, for invoice: inout Invoice) {
+        guard let place = invoice.receipts.firstIndex(where: { $0.payment == payment })
+        else { return }
+        invoice.amountOverpaid = 0
+        CustomerBalance(work: work).carry(
+            invoice.receipts.remove(at: place).amount, from: invoice, as: .adjustment,
+            key: "withdrawal", description: "Credit applied to its invoice")
     }
 
     /// Books the money that a payment has lost since its success as a debt, and takes that back if
