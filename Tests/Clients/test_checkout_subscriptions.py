@@ -480,7 +480,7 @@ def test_each_charge_has_one_subscription_after_kills_and_a_restore(site: Site) 
 
 
 @pytest.mark.long
-def test_a_charge_beyond_the_archive_gets_its_subscription_or_a_break(
+def test_a_charge_beyond_the_archive_completes_its_session_or_gets_a_break(
     site: Site, tmp_path: Path
 ) -> None:
     with running_processor("stripe", tmp_path / "stripe") as processor:
@@ -491,11 +491,13 @@ def test_a_charge_beyond_the_archive_gets_its_subscription_or_a_break(
         known = sell(v1, price, customer_email=EMAIL, discounts=[{"coupon": coupon}])
         coded, text = sell(v1, price, allow_promotion_codes=True), code(v1).code
         link = v1.payment_links.create({"line_items": lines(price)})
-        form = new_form(known.url)
+        plain = checkout.new_session(v1, 1500, customer_email=EMAIL)
+        form, plain_form = new_form(known.url), new_form(plain.url)
 
         def pay() -> None:
-            for url in (known.url, with_code(coded.url, text), link.url):
+            for url in (known.url, with_code(coded.url, text), link.url, plain.url):
                 send_form(url)
+            completed(v1, plain.url)
             eventually(lambda: len(v1.subscriptions.list().data) == 3)
 
         copy = lost_after(original, pay)
@@ -512,14 +514,20 @@ def test_a_charge_beyond_the_archive_gets_its_subscription_or_a_break(
         assert paid[2000].customer == made.customer.id
         assert v1.coupons.retrieve(coupon).times_redeemed == 1
         eventually(lambda: v1.checkout.sessions.retrieve(coded.id).status == "expired")
+        bought = completed(v1, plain.url)
+        assert (bought.payment_status, bought.payment_intent) == ("paid", paid[1500].id)
+        assert (bought.customer_details.email, bought.subscription) == (EMAIL, None)
         send_form(known.url, form, copy.base)
+        send_form(plain.url, plain_form, copy.base)
 
         def breaks() -> set[str]:
             must("clock", "advance", "1h", *copy.asked)
             return {it["id"] for it in must("settlement", "breaks", *copy.asked)}
 
         assert eventually(breaks) == {f"{paid[it].id}:unclaimed" for it in (3000, 4000)}
-        assert len(v1.charges.list().data) == 3 and len(v1.subscriptions.list().data) == 1
+        assert len(v1.charges.list().data) == 4 and len(v1.subscriptions.list().data) == 1
+        told = v1.events.list({"type": "checkout.session.completed"}).data
+        assert sorted(it.data.object.id for it in told) == sorted([known.id, plain.id])
 
 
 @pytest.mark.long

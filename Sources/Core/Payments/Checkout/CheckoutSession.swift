@@ -14,13 +14,14 @@ public import Primitives
 //  open      a bank has taken its debit     complete  following
 //  complete  its debit is paid, or failed   complete  endingDebit
 //  open      expire, no attempt under way   expired   expiring
+//  open      a restore adopts its charge    complete  adopting
+//  expired   the same                       complete  adopting
 //
 // A session that sells a subscription is `subscribing` before it is complete:
 //
 //  open         the page's form, before its card  open         revised
 //  open         any input that would complete it  subscribing  the same
-//  open         a restore adopts its charge       subscribing  adopting
-//  expired      the same                          subscribing  adopting
+//  expired      a restore adopts its charge       subscribing  adopting
 //  subscribing  its subscription is created       complete     subscribed
 //
 // A session has one intent for life, and every card is an attempt of that intent. An intent
@@ -330,22 +331,25 @@ public struct CheckoutSession: Hashable, Sendable {
         return next
     }
 
-    /// The state after a restore has adopted the charge of its subscription, perhaps without the
-    /// form. Nil for another amount than its quote's: the form may have had a promotion code.
+    /// The state after a restore has adopted its charge, perhaps without the form. Nil for another
+    /// amount than its own: the form may have had a promotion code.
     ///
-    /// The agreement and the customer stand in for those of a lost form.
+    /// For a subscription, the agreement and the customer stand in for those of a lost form.
     public func adopting(
         _ charged: Payment, _ agreement: SubscriptionOrder.Agreement, customer: CustomerID
     ) -> CheckoutSession? {
-        guard status == .open || status == .expired, let order = terms.subscription,
+        guard status == .open || status == .expired,
             charged.id.stem == intent, charged.statusName == .succeeded,
             charged.terms.amount == terms.payment?.amount,
-            charged.amountReceived == order.quote.due, charged.amountRefundable > 0,
+            charged.amountRefundable > 0,
             let attempt = charged.attempts.last
         else { return nil }
-        var next = with(.subscribing(since: max(created, attempt.created), isCaptured: true))
-        next.terms.subscription?.agreement = order.agreement ?? agreement
-        next.terms.customer = terms.customer ?? customer
+        var next = with(finish(isCaptured: true, at: max(created, attempt.created)))
+        if let order = terms.subscription {
+            guard charged.amountReceived == order.quote.due else { return nil }
+            next.terms.subscription?.agreement = order.agreement ?? agreement
+            next.terms.customer = terms.customer ?? customer
+        }
         next.payer.email = payer.email ?? terms.email
         if cards.last != attempt.method.id { next.cards.append(attempt.method.id) }
         return next

@@ -66,7 +66,8 @@ package actor ExpiryService: ShardService {
 
     package func perform(due id: RecordID) async {
         guard let session = await shard.replica.session(SessionID(stem: id.stem)) else { return }
-        if session.terms.quoted != nil {
+        // An adopted charge keeps a session from expiring, and has to complete it.
+        if await shard.openedAt != nil || session.terms.quoted != nil {
             await shard.subscriber?.settle(session.id)
             guard shard.clock.now(isLive: session.owner.isLive) >= session.expires else { return }
         }

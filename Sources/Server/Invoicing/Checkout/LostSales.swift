@@ -5,20 +5,33 @@ import Payments
 import Primitives
 import StateStore
 
-// The original of a restored cluster may have sold a subscription after the archive's end.
+// The original of a restored cluster may have taken orders after the archive's end.
 //
 //   an adopted charge                                     leads to
 //   ----------------------------------------------------  ----------------------------
-//   is the payment of a session, with its quote's amount  `SettleSession`
+//   is the payment of a session, with its amount          `SettleSession`
 //   is taken by an invoice                                nothing
-//   is any other of a merchant with a recurring price     the break `PAYMENT:unclaimed`
+//   has the id or the amount of a session that is unpaid  the break `PAYMENT:unclaimed`
+//   is any other of a merchant with a recurring price     the same
 
-/// Finds the adopted charges whose payers may lack a subscription. It stores only its results, so
+/// Finds the adopted charges whose payers may lack their orders. It stores only its results, so
 /// each term searches again. Loop only.
 struct LostSales {
     private let shard: ShardGateway
     /// The charges without an invoice, and the time since which one could have taken them.
     private var unclaimed: [PaymentID: Timestamp] = [:]
+
+    /// The sessions that no charge has completed.
+    private struct Unpaid {
+        var payments: Set<PaymentID> = []
+        /// A host's record names no payment.
+        var amounts: Set<Money> = []
+        var areSettled = true
+
+        func mayOwn(_ payment: Payment) -> Bool {
+            payments.contains(payment.id) || amounts.contains(payment.terms.amount)
+        }
+    }
 
     /// Twice the time for which the slowest records are adopted.
     static let searchMilliseconds = 60 * CivilDay.milliseconds
@@ -36,17 +49,21 @@ struct LostSales {
             for isLive in [false, true] where shard.holds(merchant.stem.slot) && !shard.hasEnded {
                 let owner = MerchantMode(merchant: merchant, isLive: isLive)
                 let doubts = shard.window.all.filter { $0.isLive == isLive }
-                guard let from = doubts.map(\.from).min(), let end = doubts.map(\.end).max(),
-                    await hasRecurringPrice(owner)
+                guard let from = doubts.map(\.from).min(), let end = doubts.map(\.end).max()
                 else { continue }
                 let first = from.milliseconds - Doubt.marginMilliseconds
                 let last = end.milliseconds + Doubt.marginMilliseconds
                 let life = CheckoutSession.lifetimeSeconds.upperBound * 1000
-                if await !settleSessions(of: owner, created: first - life...last) { isDone = false }
+                let unpaid = await settleSessions(of: owner, created: first - life...last)
+                if !unpaid.areSettled { isDone = false }
+                let sellsSubscriptions = await hasRecurringPrice(owner)
+                guard sellsSubscriptions || !unpaid.payments.isEmpty else { continue }
                 let now = shard.clock.now(isLive: isLive)
                 let found =
                     await all(.payment, of: owner, created: first...last) {
-                        guard case .payment(let row) = $0, row.payment.isUnclaimed else {
+                        guard case .payment(let row) = $0, row.payment.isUnclaimed,
+                            sellsSubscriptions || unpaid.mayOwn(row.payment)
+                        else {
                             return nil
                         }
                         return row.payment.id
@@ -80,9 +97,9 @@ struct LostSales {
                 breaks[id] = ClearingBreak(
                     id: id.unclaimedBreak, kind: .unproven,
                     source: payment.attempts.last?.trace.link ?? "", subject: "\(id)",
-                    detail: "the restore has lost its order, which may be a subscription: "
+                    detail: "the restore has lost its order, which may be undelivered: "
                         + "have \(payment.merchant) find the order, "
-                        + "and create its subscription or refund the payment",
+                        + "and deliver it, create its subscription, or refund the payment",
                     since: now)
             }
         }
@@ -91,23 +108,28 @@ struct LostSales {
         _ = await shard.proposeCertainly([.stored(rows)])
     }
 
-    private func settleSessions(of owner: MerchantMode, created: ClosedRange<Int64>) async -> Bool {
+    private func settleSessions(of owner: MerchantMode, created: ClosedRange<Int64>) async -> Unpaid
+    {
         let sessions: [SessionID] = await all(AggregateKind(.session), of: owner, created: created)
         {
-            guard case .record(.checkout(.session(let session))) = $0,
-                session.terms.subscription != nil,
-                session.status == .open || session.status == .expired
+            guard case .record(.checkout(.session(let session))) = $0, session.isUnpaid
             else { return nil }
             return session.id
         }
-        var isDone = true
+        var unpaid = Unpaid()
         for id in sessions {
-            guard await shard.replica.payment(PaymentID(stem: id.intent))?.statusName == .succeeded
+            let payment = PaymentID(stem: id.intent)
+            if await shard.replica.payment(payment)?.statusName == .succeeded {
+                let reply = await CommandContext(shard, of: owner).commit(SettleSession(id: id))
+                if case .failure = reply { unpaid.areSettled = false }
+            }
+            guard let session = await shard.replica.session(id), session.isUnpaid,
+                let amount = session.terms.payment?.amount
             else { continue }
-            let reply = await CommandContext(shard, of: owner).commit(SettleSession(id: id))
-            if case .failure = reply { isDone = false }
+            unpaid.payments.formUnion([payment, payment.standIn])
+            unpaid.amounts.insert(amount)
         }
-        return isDone
+        return unpaid
     }
 
     /// Also true for more prices than one read has.
@@ -146,9 +168,13 @@ extension GatewayAggregate {
     }
 }
 
+extension CheckoutSession {
+    fileprivate var isUnpaid: Bool { status == .open || status == .expired }
+}
+
 extension Payment {
     fileprivate var isUnclaimed: Bool {
-        hasPayersMoney && terms.details.invoice == nil
+        hasPayersMoney && terms.details.invoice == nil && terms.details.session == nil
             && terms.metadata.contains { $0.key == "sunny_adopted" }
     }
 }

@@ -31,7 +31,7 @@ struct SettleSession: RecordCommand {
 
     /// Nil unless a restore has adopted a charge that the session has not followed.
     private func adopt(_ session: CheckoutSession, in shard: ShardGateway) async -> Change? {
-        guard await shard.openedAt != nil, let order = session.terms.subscription,
+        guard await shard.openedAt != nil,
             let payment = await shard.replica.payment(PaymentID(stem: session.intent)),
             payment.statusName == .succeeded
         else { return nil }
@@ -42,7 +42,9 @@ struct SettleSession: RecordCommand {
             return .commit([ended.fact(told: .sessionExpired)], showing: ended.record)
         }
         var redemptions = Redemptions(shard)
-        if order.agreement?.heldUntil == nil { await redemptions.take(order.quote) }
+        if let order = session.terms.quoted, order.agreement?.heldUntil == nil {
+            await redemptions.take(order.quote)
+        }
         var facts = await shard.sessions.updateCustomer(of: id, CheckoutProgress(payment))
         var terms = payment.terms
         (terms.details.session, terms.details.customer) = (id, next.terms.customer)
@@ -51,7 +53,8 @@ struct SettleSession: RecordCommand {
             let events = [PaymentEvent.updated(terms, method: nil)]
             facts.append(.payment(PaymentScope(payment), base: payment.version, events: events))
         }
-        return .commit(facts + redemptions.facts + [next.fact(told: nil)], showing: next.record)
+        facts += redemptions.facts + [next.fact(told: next.completionEvent)]
+        return .commit(facts, showing: next.record)
     }
 
     private func release(_ session: CheckoutSession, in shard: ShardGateway) async -> Change {
