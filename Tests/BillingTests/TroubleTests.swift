@@ -115,6 +115,15 @@ struct TroubleTests {
         try world.run(.voidInvoice(open))
     }
 
+    @Test("an incomplete subscription expires with its customer, and its invoice is void")
+    func deletedWhileIncomplete() throws {
+        world.issuer = .declines
+        let id = try world.subscribe(world.price(1000))
+        try world.deleteCustomer()
+        #expect(world[id].status == .incompleteExpired(at: world.now))
+        #expect(world.last.status.name == "void")
+    }
+
     @Test("a renewal takes the items that fit, and leaves the others")
     func manyItems() throws {
         try world.subscribe(world.price(1000))

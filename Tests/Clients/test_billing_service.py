@@ -119,6 +119,9 @@ def test_a_deleted_customer_is_not_billed(shop: Merchant):
     shop.v1.customers.delete(buyer)
     assert shop.v1.subscriptions.retrieve(subscription).status == "canceled"
     assert shop.v1.invoices.retrieve(invoice).next_payment_attempt is None
+    intent = shop.v1.invoice_payments.list({"invoice": invoice}).data[0].payment.payment_intent
+    with pytest.raises(stripe.InvalidRequestError, match="takes no payment"):
+        shop.v1.payment_intents.confirm(intent, {"payment_method": "pm_card_visa"})
 
 
 def test_first_deliveries_about_a_subscription_go_one_after_the_other(demo: Demo):

@@ -78,6 +78,13 @@ struct SubscriptionEnding {
     ) throws(BillingStop) {
         var subscription = found
         guard subscription.status.ended == nil else { return }
+        // Its first invoice would stay payable, for a subscription that never begins.
+        if case .incomplete = found.status, work.isCustomerGone,
+            let first = try work.invoice(found.latestInvoice), !first.isRunning,
+            first.tentative == nil
+        {
+            return try expire(found, at: time)
+        }
         subscription.status = .canceled(at: time)
         subscription.cancellationDetails.reason =
             reason ?? found.cancellationDetails.reason ?? "cancellation_requested"

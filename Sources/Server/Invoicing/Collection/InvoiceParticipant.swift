@@ -68,6 +68,9 @@ struct InvoiceParticipant: CollectingParticipant {
             return .refusal(refusal)
         }
         guard case .confirm = order.command, let found else { return nil }
+        if errand == nil, await shard.replica.customer(found.customer)?.details == nil {
+            return .refusal(Refusal(.invoiceClosed))
+        }
         // An invoice waits for a link anyway, and needs no promise that an issuer may break.
         order.deferral = .forbidden
         await markSeries(in: &order, on: payment, found, shard)
