@@ -2,6 +2,7 @@ import Admin
 import ArgumentParser
 import CommandKit
 import ConfigText
+import Glibc
 import Payments
 import Primitives
 import Settings
@@ -135,7 +136,7 @@ struct PaymentsExplainCommand: ParsableCommand {
         let query =
             id.map { "id=\(PercentCoding.encoded($0))" } ?? amount.map { "amount=\($0)" }
             ?? "metadata=\(PercentCoding.encoded(metadata ?? ""))"
-        let found: PaymentStories = try node.page("payment?\(query)")
+        let found = try stories(query)
         guard !found.payments.isEmpty else {
             throw CommandFailure(
                 .usage, "there is no such payment", remedy: "sunny payments list shows the payments"
@@ -143,6 +144,17 @@ struct PaymentsExplainCommand: ParsableCommand {
         }
         output.tell(
             found.payments, found.payments.map(Self.text).joined(separator: "\n\n"))
+    }
+
+    /// A search needs every shard, and one may be between two leaders.
+    private func stories(_ query: String) throws(CommandFailure) -> PaymentStories {
+        let end = CivilClock.now.advanced(byMilliseconds: 3000)
+        while true {
+            do throws(CommandFailure) { return try node.page("payment?\(query)") } catch {
+                guard error.status == .unavailable, CivilClock.now < end else { throw error }
+                usleep(200_000)
+            }
+        }
     }
 
     private static func text(_ payment: PaymentStory) -> String {
