@@ -150,7 +150,7 @@ public actor Node: LoopActor {
         linksWithCards = configuration.links.filter(\.wantsCardInAdvices).map(\.name)
         webLinks = configuration.webLinks
         notices = NoticeDesk(
-            webLinks, credentials, router, cluster, metrics: metrics, onNotice: onNotice)
+            webLinks, credentials, router, cluster, keeper, metrics: metrics, onNotice: onNotice)
         reputation = NodeReputation(
             cluster, digests, trustedProxies: configuration.trustedProxies,
             takesCardNumbers: configuration.takesCardNumbers, random: random, onNotice: onNotice)

@@ -8,6 +8,7 @@ import Payments
 import Primitives
 import StoredCards
 import Telemetry
+import Topology
 import Treasury
 import WebWire
 
@@ -63,6 +64,7 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
     private let credentials: CredentialCopy
     private let router: GatewayRouter
     private let cluster: ClusterNode
+    private let keeper: TopologyKeeper
     private let onNotice: @Sendable (NodeNotice) -> Void
     private let notifications: MetricRegistry.Counter
     private let strays: MetricRegistry.Counter
@@ -83,13 +85,14 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
 
     init(
         _ links: [String: WebLink], _ credentials: CredentialCopy, _ router: GatewayRouter,
-        _ cluster: ClusterNode, metrics: MetricRegistry,
+        _ cluster: ClusterNode, _ keeper: TopologyKeeper, metrics: MetricRegistry,
         onNotice: @escaping @Sendable (NodeNotice) -> Void
     ) {
         self.links = links
         self.credentials = credentials
         self.router = router
         self.cluster = cluster
+        self.keeper = keeper
         self.onNotice = onNotice
         loop = cluster.loop
         notifications = metrics.counter(
@@ -145,6 +148,7 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
         guard inFlightCount < Self.inFlightCountMax / (isSigned ? 1 : 2) else { throw .overloaded }
         inFlightCount += 1
         defer { inFlightCount -= 1 }
+        guard await knowsVersion() else { throw .notCommitted }
         if notices.isEmpty, isSigned, cluster.version.supports(.processorActs),
             var call = link.connector.lookUp(for: raw)
         {
@@ -173,6 +177,14 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
             guard await router.take(changed: card, at: name, account: account, deadline: deadline)
             else { throw .notCommitted }
         }
+    }
+
+    /// A node that has just started may take the cluster for older than it is. It would then
+    /// acknowledge the kinds of notices that an older cluster ignores.
+    private func knowsVersion() async -> Bool {
+        guard cluster.version < .newest else { return true }
+        guard await keeper.host.readBarrier() else { return false }
+        return await keeper.current().version <= cluster.version
     }
 
     // MARK: Look-ups
