@@ -205,6 +205,9 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Recurring prices, subscriptions, invoices and all that comes with them.
     case billing
 
+    /// Imported ids, the move from Stripe, and card files.
+    case moving
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -240,6 +243,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .laterMoney, .windowOfDoubt, .derivedKeys, .largeSnapshots: .twentyFirst
         case .cardReferences, .processorSetups: .twentySecond
         case .billing: .twentyThird
+        case .moving: .twentyFourth
         }
     }
 }

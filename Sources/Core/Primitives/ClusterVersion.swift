@@ -35,7 +35,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let twentyFirst = ClusterVersion(rawValue: 21)
     public static let twentySecond = ClusterVersion(rawValue: 22)
     public static let twentyThird = ClusterVersion(rawValue: 23)
-    public static let newest = twentyThird
+    public static let twentyFourth = ClusterVersion(rawValue: 24)
+    public static let newest = twentyFourth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
