@@ -151,6 +151,9 @@ let core = layer(
         room("PixConnector", ["Connectors", "Payments", "Primitives", "WebWire"]),
         room("PaystackConnector", ["Connectors", "Payments", "Primitives", "WebWire", crypto]),
         room("StripeConnector", ["Connectors", "Payments", "Primitives", "WebWire", crypto]),
+        room(
+            "Moving",
+            ["Billing", "Connectors", "Payments", "Primitives", "StripeConnector", "WebWire"]),
     ])
 
 let system = layer(
@@ -295,6 +298,13 @@ let server = layer(
                 "Cluster", "Connectors", "Environment", "Gateway", "Links", "Payments",
                 "Primitives", "StateStore", "Topology",
             ]),
+        room(
+            "Mover",
+            [
+                "Billing", "Cluster", "Connectors", "Environment", "Gateway", "Invoicing", "Links",
+                "Moving", "Payments", "Primitives", "StateStore", "StripeConnector", "Telemetry",
+                "Topology", "Vault", "WebWire",
+            ]),
         .target(name: "CDocuments", sources: ["document.c"]),
         .target(name: "CWebAssets", sources: ["assets.c"]),
         room("WebAssets", ["CWebAssets"]),
@@ -332,8 +342,8 @@ let server = layer(
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "DebitLink",
                 "Deliveries", "Dialects", "EdgeWire", "Environment", "Firewall", "Gateway",
                 "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight", "Invoicing", "Journal",
-                "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole", "Packs",
-                "Payments",
+                "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole", "Mover",
+                "Packs", "Payments",
                 "PaystackConnector", "PixConnector", "Primitives", "Queries", "Raft", "Sanctions",
                 "Setups", "StateStore", "StoredCards", "StripeConnector", "Telemetry", "Topology",
                 "Treasury", "Vault", "WebLink", "WebWire",
@@ -577,6 +587,7 @@ let package = Package(
         tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Resilience", ["Primitives"], optimized: true),
         tests(of: "Billing", ["Payments", "Primitives"]),
+        tests(of: "Moving", ["Billing", "Connectors", "Payments", "Primitives", "WebWire"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Lake", ["Environment", "Primitives", "Remote"]),

@@ -84,7 +84,8 @@ extension MerchantRecord {
         case .billingSettings(let settings): settings
         case .promotionCodeEntry: nil
 
-        case .invoiceCounter: nil
+        case .move, .moveFinding: nil
+        case .invoiceCounter, .alias, .handover: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
             .assessments, .identityProvider, .charts, .flags,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
@@ -122,7 +123,8 @@ extension RecordKind {
         case .testClock: TermsRoutes.clocks
         case .promotionCodeEntry: nil
 
-        case .billingSettings, .invoiceCounter: nil
+        case .move, .moveFinding: nil
+        case .billingSettings, .invoiceCounter, .alias, .handover: nil
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,

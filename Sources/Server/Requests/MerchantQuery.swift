@@ -30,6 +30,8 @@ public enum MerchantQuery: Sendable {
     case offline
     /// From version 23 on.
     indirect case billing(BillingQuery)
+    /// From version 24 on.
+    indirect case move(MoveQuery)
 
     public static func customer(_ id: CustomerID) -> Self { .record(RecordID(.customer, id.stem)) }
     public static func endpoint(_ id: EndpointID) -> Self { .record(RecordID(.endpoint, id.stem)) }
@@ -60,6 +62,7 @@ extension MerchantQuery: BinaryCodable {
         case .methods: writer.fields(115)
         case .offline: writer.fields(135 as UInt8)
         case .billing(let query): writer.fields(169 as UInt8, query)
+        case .move(let query): writer.fields(190 as UInt8, query)
         case .catalog(let page): writer.fields(77, page)
         case .lists(let page): writer.fields(213 as UInt8, page)
         }
@@ -82,6 +85,7 @@ extension MerchantQuery: BinaryCodable {
         case 13: self = .money(try reader.field())
         case 14: self = .checkout(try reader.field())
         case 169: self = .billing(try reader.field())
+        case 190: self = .move(try reader.field())
         case 77: self = .catalog(try reader.field())
         case 213: self = .lists(try reader.field())
         case 70: self = .offer

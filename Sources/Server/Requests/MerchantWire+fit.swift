@@ -113,6 +113,11 @@ extension MerchantQuery {
         case (.objects(let records, _), .lists(let page)):
             records.count <= page.limit
                 && records.allSatisfy { $0.kind == page.kind.recordKind && owner.has($0) }
+        case (.move(.names(let aliases)), .move(.names)):
+            aliases.allSatisfy { owner.has(.alias($0)) }
+        case (.move(.resolved), .move(.resolve)), (.move(.answered), .move(.pass)),
+            (.move(.refused), .move(.pass)), (.move(.answered), .move(.relay)):
+            true
         case (.noSuchObject, .lists), (.noSuchObject, .billing), (.refused, .billing): true
         case (.object(let record), .billing): record.map { owner.has($0) } ?? true
         case (.objects(let records, _), .billing(.list(let page))):
@@ -187,7 +192,7 @@ extension QueryReply {
             let kept = found.cut(query.isBackwards, toByteCount: byteCountMax)
             return .transactions(kept, hasMore: hasMore || kept.count < found.count)
         case .payment, .paymentMethod, .noSuchCursor, .contents, .key, .object, .noSuchObject,
-            .checkout, .offer, .methods, .offline, .report, .refused, .failure:
+            .checkout, .offer, .methods, .offline, .report, .refused, .move, .failure:
             return self
         }
     }
@@ -221,7 +226,7 @@ extension MerchantQuery {
         case .lists(let page): page.isBefore
         case .billing(.list(let page)): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .record, .event, .search, .checkout,
-            .console, .offer, .methods, .offline, .billing:
+            .console, .offer, .methods, .offline, .billing, .move:
             false
         }
     }

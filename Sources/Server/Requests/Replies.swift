@@ -35,6 +35,7 @@ public enum QueryReply: Sendable {
     indirect case offline(OfflineStanding)
     /// The reason why a preview is impossible.
     indirect case refused(BillingRefusal)
+    indirect case move(MoveReply)
     case failure(GatewayFailure)
 }
 
@@ -111,6 +112,7 @@ extension QueryReply: BinaryCodable {
         case .methods(let offer): writer.fields(115, offer)
         case .offline(let standing): writer.fields(135 as UInt8, standing)
         case .refused(let refusal): writer.fields(169 as UInt8, refusal)
+        case .move(let reply): writer.fields(190 as UInt8, reply)
         }
     }
 
@@ -141,6 +143,7 @@ extension QueryReply: BinaryCodable {
         case 12: self = .contents(try reader.field())
         case 13: self = .checkout(try reader.field())
         case 169: self = .refused(try reader.field())
+        case 190: self = .move(try reader.field())
         case 70: self = .offer(needsProcessorPage: try reader.field())
         case 115: self = .methods(try reader.field())
         case 135: self = .offline(try reader.field())

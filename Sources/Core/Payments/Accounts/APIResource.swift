@@ -12,6 +12,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case privacy
     case devices
     case subscriptions, invoices, coupons, promotionCodes, taxRates, customerPortal, testClocks
+    case moves
 
     public var name: String { row.name }
     /// The version of the cluster from which it can be granted.
@@ -49,6 +50,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .taxRates: ("tax_rates", .billing)
         case .customerPortal: ("customer_portal", .billing)
         case .testClocks: ("test_clocks", .billing)
+        case .moves: ("moves", .moving)
         }
     }
 }

@@ -34,6 +34,8 @@ public struct CustomerBilling: Hashable, Sendable {
     public var sources: [PaymentMethodID] = []
     /// The source that last became the default, which another card may have replaced since.
     public var chosenSource: PaymentMethodID?
+    /// Whether it mirrors a customer that Stripe bills. From version 24 of the cluster on.
+    public var isAtSource = false
 
     public init() {}
 
@@ -64,6 +66,7 @@ public struct CustomerBillingUpdate: Hashable, Sendable {
 
 extension CustomerBilling: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(isAtSource ? true : nil)
         writer.fields(currency, balance, isDelinquent, hasPaid)
         writer.fields(discount, taxExemption, footer, customFields)
         writer.fields(testClock, subscriptions, pendingItems, invoices)
@@ -71,6 +74,7 @@ extension CustomerBilling: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        isAtSource = try reader.readBillingPrefix(Bool.self) ?? false
         currency = try reader.field()
         balance = try reader.field()
         isDelinquent = try reader.field()

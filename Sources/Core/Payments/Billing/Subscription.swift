@@ -139,6 +139,8 @@ public struct Subscription: Hashable, Sendable {
     public var description: String?
     public var metadata: Metadata = []
     public var isErased = false
+    /// From version 24 of the cluster on.
+    public var custody = Custody.own
 
     public init(
         id: SubscriptionID, owner: MerchantMode, created: Timestamp, customer: CustomerID,
@@ -238,6 +240,7 @@ extension Subscription: StoredRecord {
 
 extension Subscription: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.writeBillingPrefix(custody == .own ? nil : custody)
         writer.fields(id, owner, created, customer)
         writer.fields(currency, mode, status, startDate)
         writer.fields(anchor, period, origin, version)
@@ -250,6 +253,7 @@ extension Subscription: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        custody = try reader.readBillingPrefix(Custody.self) ?? .own
         id = try reader.field()
         owner = try reader.field()
         created = try reader.field()

@@ -48,6 +48,10 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case portalConfiguration(PortalConfiguration)
     indirect case portalSession(PortalSession)
     indirect case invoiceCounter(InvoiceCounter)
+    indirect case alias(Alias)
+    indirect case move(Move)
+    indirect case handover(Handover)
+    indirect case moveFinding(MoveFinding)
 
     func accept<Visitor: RecordVisitor>(_ visitor: Visitor) -> Visitor.Answer {
         switch self {
@@ -102,6 +106,10 @@ public enum MerchantRecord: Hashable, Sendable {
         case .portalConfiguration(let record): visitor.visit(record) { .portalConfiguration($0) }
         case .portalSession(let record): visitor.visit(record) { .portalSession($0) }
         case .invoiceCounter(let record): visitor.visit(record) { .invoiceCounter($0) }
+        case .alias(let record): visitor.visit(record) { .alias($0) }
+        case .move(let record): visitor.visit(record) { .move($0) }
+        case .handover(let record): visitor.visit(record) { .handover($0) }
+        case .moveFinding(let record): visitor.visit(record) { .moveFinding($0) }
         }
     }
 }
@@ -153,6 +161,10 @@ extension MerchantRecord: BinaryCodable {
         case .portalConfiguration(let record): writer.fields(record)
         case .portalSession(let record): writer.fields(record)
         case .invoiceCounter(let record): writer.fields(record)
+        case .alias(let record): writer.fields(record)
+        case .move(let record): writer.fields(record)
+        case .handover(let record): writer.fields(record)
+        case .moveFinding(let record): writer.fields(record)
         }
     }
 
@@ -203,6 +215,10 @@ extension MerchantRecord: BinaryCodable {
         case .portalConfiguration: self = .portalConfiguration(try reader.field())
         case .portalSession: self = .portalSession(try reader.field())
         case .invoiceCounter: self = .invoiceCounter(try reader.field())
+        case .alias: self = .alias(try reader.field())
+        case .move: self = .move(try reader.field())
+        case .handover: self = .handover(try reader.field())
+        case .moveFinding: self = .moveFinding(try reader.field())
         case nil: throw .invalid(what: "record", offset: start)
         }
     }

@@ -39,6 +39,8 @@ public enum ObjectRefusal: Hashable, Sendable {
     indirect case storedCard(StoredCardRefusal)
     /// From version 23 on.
     indirect case billing(BillingRefusal)
+    /// From version 24 on.
+    case move(MoveRefusal)
 }
 
 /// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
@@ -79,6 +81,7 @@ extension ObjectRefusal: BinaryCodable {
         case .cardNumber(let field): writer.fields(100, field)
         case .storedCard(let refusal): writer.fields(66, refusal)
         case .billing(let refusal): writer.fields(169 as UInt8, refusal)
+        case .move(let refusal): writer.fields(191 as UInt8, refusal)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
         case .order(let refusal): writer.fields(80, refusal)
@@ -114,6 +117,7 @@ extension ObjectRefusal: BinaryCodable {
         case 204: self = .law(try reader.field())
         case 100: self = .cardNumber(field: try reader.field())
         case 169: self = .billing(try reader.field())
+        case 191: self = .move(try reader.field())
         case 66: self = .storedCard(try reader.field())
         case let tag:
             guard let kind = RecordKind(tag: tag, in: { $0.missing }) else {

@@ -46,6 +46,8 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case promotionCodeEntry = 180
     case portalConfiguration = 184
     case portalSession
+    case alias = 190
+    case move, handover, moveFinding
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -144,6 +146,9 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
                 created: .portalSessionCreated)
         case .billingSettings, .invoiceCounter:
             RecordSchema(.init(record: rawValue), needs: .billing)
+        case .alias, .handover: RecordSchema(.init(record: rawValue), needs: .moving)
+        case .move: RecordSchema(.init(record: rawValue, query: rawValue), needs: .moving)
+        case .moveFinding: RecordSchema(.init(record: rawValue, list: rawValue), needs: .moving)
         }
     }
 
@@ -242,6 +247,14 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             .init(
                 .followsMerchant, .replayed, .period(.personalData, .sessions),
                 .erased(.objects, object: "billing_portal.session", prefix: "bps_"), .searched)
+        case .alias: .init(.followsMerchant, .replayed, .withAccount, .noPerson, .absent)
+        case .move: .init(.followsMerchant, .carried, setting, .noPerson, .absent)
+        case .handover:
+            .init(.followsMerchant, .replayed, .period(.customers, .sessions), .noPerson, .absent)
+        case .moveFinding:
+            .init(
+                .followsMerchant, .lost(because: "the next run finds it again"),
+                .period(.payments, .others), .noPerson, .absent)
         case .invoiceCounter:
             .init(
                 .followsMerchant, .rebuilt(from: "its invoices"), .forever(because: "a position"),

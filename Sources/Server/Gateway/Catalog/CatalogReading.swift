@@ -2,24 +2,10 @@ package import Cluster
 package import Payments
 package import Primitives
 package import StateStore
-import Vault
 
 // Reads products, prices, coupons and promotion codes from a replica.
 
 extension MerchantMode {
-    /// The name of the row for a text that the merchant chose. The digest is cryptographic, so
-    /// that no merchant can take the row of another.
-    package func stem(of name: String) -> IdentifierStem {
-        let slot = merchant.stem.text.utf8.prefix(3)
-        let digits = sha256Digest(of: Array("\(text):\(name)".utf8))
-            .prefix(IdentifierStem.characterCount - slot.count)
-            .map { Base62.alphabet[Int($0) % 62] }
-        guard let stem = IdentifierStem(utf8: Array(slot) + digits) else {
-            preconditionFailure("a slot and digits of base 62 are no stem")
-        }
-        return stem
-    }
-
     /// Differs from the stem of a product with the same id, as expansions go by stems alone.
     package func stem(ofCoupon id: String) -> IdentifierStem { stem(of: "coupon:\(id)") }
     package func stem(ofCode text: String) -> IdentifierStem { stem(of: text.uppercased()) }

@@ -205,6 +205,7 @@ extension MerchantRecord {
     /// Without the sealed card of a payment method.
     package var withoutSecrets: MerchantRecord {
         switch self {
+        case .move(let move): .move(move.withoutSecrets)
         case .method(let method): .method(method.withoutSealedCard)
         case .credentials(let book): .credentials(book.withoutSecrets)
         default: self

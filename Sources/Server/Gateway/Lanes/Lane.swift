@@ -48,6 +48,7 @@ package enum Lane: Hashable, Comparable, Sendable {
         case .invoiceItem(let one): self = .customer(one.customer)
         case .customerTransaction(let one): self = .customer(one.customer)
         case .portalSession(let one): self = .customer(one.terms.customer)
+        case .handover(let one): self = .customer(one.customer)
         case .price(let price): self = .product(price.product, of: price.owner)
         case .checkout(.session(let session)):
             self = session.setup.map { .setup($0) } ?? .payment(PaymentID(stem: session.intent))
@@ -96,7 +97,7 @@ package enum Lane: Hashable, Comparable, Sendable {
     private static let settingsKinds: Set<RecordKind> = [
         .account, .endpoint, .auditLine, .teamMember, .identityProvider, .oauthClient, .oauthGrant,
         .ruleBook, .valueList, .listItem, .privacyJob, .methodConfiguration, .offlineSettings,
-        .cardRelease,
+        .cardRelease, .move, .moveFinding,
     ]
 }
 

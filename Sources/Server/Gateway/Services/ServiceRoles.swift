@@ -40,6 +40,11 @@ package protocol StoredCardRole: ShardService {
     func releasingCards(of owner: MerchantMode, _ customer: CustomerID?) async -> [ShardEvent]
 }
 
+/// The service that moves a merchant from Stripe.
+package protocol MoverRole: ShardService {
+    func run(_ command: MoveCommand, in context: CommandContext) async -> CommandReply
+}
+
 /// The service of subscriptions and invoices.
 package protocol BillingRole: ShardService {
     /// Joins every step of an invoice's payment.

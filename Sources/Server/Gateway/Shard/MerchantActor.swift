@@ -203,6 +203,9 @@ package actor MerchantActor: LoopActor {
             return await ProofUse(use: use, start: start, end: end).store(under: key, in: shard)
         case .storedCard(let command):
             return await shard.storedCards?.run(command, in: context) ?? .failure(.unavailable)
+        case .move(let command):
+            let mover = shard.services.first((any MoverRole).self)
+            return await mover?.run(command, in: context) ?? .failure(.unavailable)
         case .catalog, .terms, .billing, .portal:
             return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
         case .money(let command): return await passToTreasury(command, request, key)

@@ -180,6 +180,8 @@ extension CommandDraft {
         case .rules(let refusal): return APIError(refusal)
         case .storedCard(let refusal): return APIError(refusal)
         case .privacy(let refusal): return APIError(refusal)
+        case .move(let refusal):
+            return .invalid(refusal.text, code: refusal == .billedAtStripe ? refusal.rawValue : nil)
         case .catalog(let refusal): return error(for: refusal)
         case .billing(let refusal):
             guard case .object(.subscription(let draft)) = self else { return APIError(refusal) }

@@ -28,6 +28,7 @@ public indirect enum ObjectCommand: Sendable {
     case catalog(CatalogCommand)
     case billing(BillingCommand)
     case portal(PortalCommand)
+    case move(MoveCommand)
     case device(DeviceCommand)
     case oauth(OAuthClientID, OAuthChange)
     /// One use of a proof or an assertion, which the request's claim names.
@@ -69,6 +70,7 @@ extension ObjectCommand {
         case .catalog(let command): writer.fields(74, command)
         case .billing(let command): writer.fields(169 as UInt8, command)
         case .portal(let command): writer.fields(184 as UInt8, command)
+        case .move(let command): writer.fields(191 as UInt8, command)
         case .oauth(let client, let change): writer.fields(195 as UInt8, client, change)
         case .spend(let use, let start, let end): writer.fields(196 as UInt8, use, start, end)
         case .device(let command):
@@ -109,6 +111,7 @@ extension ObjectCommand {
         case 169: self = .billing(try reader.field())
         case 180: self = .terms(try reader.field())
         case 184: self = .portal(try reader.field())
+        case 191: self = .move(try reader.field())
         case 74: self = .catalog(try reader.field())
         case 195: self = .oauth(try reader.field(), try reader.field())
         case 152: self = .device(try DeviceCommand(from: &reader))

@@ -1,0 +1,161 @@
+public import Payments
+public import Primitives
+import Vault
+
+/// A question about imported ids, or a call for the service that talks to Stripe. The move itself
+/// is a `MerchantQuery.record`, and its findings are `objects`.
+public enum MoveQuery: Sendable {
+    /// Foreign ids. Answered with `resolved`.
+    case resolve([String])
+    /// Stems with the mark. Answered with `names`.
+    case names([IdentifierStem])
+    /// Answered with `answered` or `refused`.
+    case pass(PassedRequest)
+    /// An event from Stripe. Answered with `answered`, whose status goes back to Stripe.
+    case relay(signature: String, body: [UInt8])
+
+    /// The ids of one query. They fit an ask, and their aliases an answer.
+    public static let idCountMax = 400
+}
+
+/// A shop's request that Stripe has to answer.
+public struct PassedRequest: Hashable, Sendable {
+    public let method: String
+    /// Path and query, percent-encoded.
+    public let target: String
+    public let body: [UInt8]
+    /// The caller's `Stripe-Version`.
+    public var version: String?
+    /// The idempotency key for Stripe; nil for a read.
+    public var key: String?
+    /// The copied customer that it is about.
+    public var customer: CustomerID?
+
+    public init(method: String, target: String, body: [UInt8]) {
+        self.method = method
+        self.target = target
+        self.body = body
+    }
+}
+
+public struct ResolvedID: Hashable, Sendable {
+    public let foreign: String
+    public let native: String
+    /// The customer that is or has the object, while Stripe bills it.
+    public var customerAtSource: CustomerID?
+
+    public init(foreign: String, native: String) {
+        self.foreign = foreign
+        self.native = native
+    }
+}
+
+public enum MoveReply: Sendable {
+    /// Without the unknown ids.
+    case resolved([ResolvedID], hasMove: Bool)
+    /// Without the stems that have no alias.
+    case names([Alias])
+    case answered(status: Int, body: [UInt8])
+    case refused(MoveRefusal)
+}
+
+extension MerchantMode {
+    /// The name of the row for a text that the merchant chose. The digest is cryptographic, so
+    /// that no merchant can take the row of another.
+    package func stem(of name: String) -> IdentifierStem {
+        let slot = merchant.stem.text.utf8.prefix(3)
+        let digits = sha256Digest(of: Array("\(text):\(name)".utf8))
+            .prefix(IdentifierStem.characterCount - slot.count)
+            .map { Base62.alphabet[Int($0) % 62] }
+        guard let stem = IdentifierStem(utf8: Array(slot) + digits) else {
+            preconditionFailure("a slot and digits of base 62 are no stem")
+        }
+        return stem
+    }
+
+    /// The stem of an imported object and of its alias. It needs no read, and is the same in every
+    /// run and in a restored cluster. The mark is last, as renewals' ids copy a stem's beginning.
+    public func stem(ofImported foreign: String) -> IdentifierStem {
+        let start = stem(of: "imported:\(foreign)").text.utf8.dropLast(Alias.mark.utf8.count)
+        guard let stem = IdentifierStem(utf8: Array(start) + Alias.mark.utf8) else {
+            preconditionFailure("a stem with another end is no stem")
+        }
+        return stem
+    }
+
+    public var moveID: RecordID { RecordID(.move, stem(of: "move")) }
+}
+
+// MARK: Binary forms
+
+extension MoveQuery: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .resolve(let text): writer.fields(0, text)
+        case .names(let stem): writer.fields(1, stem)
+        case .pass(let request): writer.fields(2, request)
+        case .relay(let signature, let body): writer.fields(3, signature, body)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .resolve(try reader.field())
+        case 1: self = .names(try reader.field())
+        case 2: self = .pass(try reader.field())
+        case 3: self = .relay(signature: try reader.field(), body: try reader.field())
+        default: throw .invalid(what: "move query", offset: start)
+        }
+    }
+}
+
+extension PassedRequest: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(method, target, body, version)
+        writer.fields(key, customer)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        method = try reader.field()
+        target = try reader.field()
+        body = try reader.field()
+        version = try reader.field()
+        key = try reader.field()
+        customer = try reader.field()
+    }
+}
+
+extension ResolvedID: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(foreign, native, customerAtSource)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        foreign = try reader.field()
+        native = try reader.field()
+        customerAtSource = try reader.field()
+    }
+}
+
+extension MoveReply: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .resolved(let id, let hasMove): writer.fields(0, id, hasMove)
+        case .names(let alias): writer.fields(1, alias)
+        case .answered(let status, let body): writer.fields(2, status, body)
+        case .refused(let refusal): writer.fields(3, refusal)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .resolved(try reader.field(), hasMove: try reader.field())
+        case 1: self = .names(try reader.field())
+        case 2: self = .answered(status: try reader.field(), body: try reader.field())
+        case 3: self = .refused(try reader.field())
+        default: throw .invalid(what: "move reply", offset: start)
+        }
+    }
+}
