@@ -8,6 +8,7 @@ public import Primitives
 // - A customer's balance changes only together with a transaction of that amount.
 // - A period or an attempt that was due before a reopening is charged only by the merchant's wish.
 // - Money that a payment loses after its success becomes its customer's debt, once.
+// - A subscription begins a period only in the custody `own`.
 // - Only commands are refused. A timer's step takes what fits, and leaves the rest for later.
 
 /// Decides every change of subscriptions, invoices and customers' balances.
@@ -22,11 +23,11 @@ public enum BillingEngine {
         for use in 0..<seedUseCountMax where !context.seed.isEmpty {
             let work = BillingWork(context, seed: context.seed + [use])
             try apply(input, to: work)
-            if try work.hasFreeIDs() { return try fitted(work.decision(), to: input) }
+            if try work.hasFreeIDs() { return try decision(of: work, on: input) }
         }
         let work = BillingWork(context, seed: context.entropy)
         try apply(input, to: work)
-        return try fitted(work.decision(), to: input)
+        return try decision(of: work, on: input)
     }
 
     /// The draft that would follow some changes. Its reason is `upcoming`.
@@ -87,6 +88,7 @@ public enum BillingEngine {
         case .customer(let customer, let update):
             try CustomerCommands(work: work).store(customer, update)
         case .customerDeleted(let id): try CustomerCommands(work: work).delete(id)
+        case .move(let move): try MovedCustomer(work: work).store(move)
         }
     }
 
@@ -130,10 +132,11 @@ public enum BillingEngine {
 
     /// Keeps a decision within one entry. Only records near all their bounds at once exceed it: a
     /// command is then refused, and any other step loses its last events before it gets stuck.
-    private static func fitted(
-        _ whole: BillingDecision, to input: BillingInput
+    private static func decision(
+        of work: BillingWork, on input: BillingInput
     ) throws(BillingStop) -> BillingDecision {
-        var decision = whole
+        var decision = try work.decision()
+        if case .move = input { decision.facts = MovedCustomer(work: work).told(decision.facts) }
         var excess = decision.facts.reduce(-BillingBounds.decisionByteCountMax) {
             $0 + $1.byteCount
         }

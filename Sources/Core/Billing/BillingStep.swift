@@ -27,6 +27,7 @@ public enum BillingInput: Sendable {
     case customer(Customer, CustomerBillingUpdate)
     /// Ends the subscriptions and timers of a customer, whose deletion the same entry stores.
     case customerDeleted(CustomerID)
+    case move(BillingMove)
 }
 
 /// The state of an invoice's payment, as far as the invoice depends on it.

@@ -131,6 +131,10 @@ extension AuditPage.Line {
             (member, merchant) = (CardNumber.masked(in: action.email), "\(action.merchant)")
             request = [action.name, object, mode, "from \(action.address)"]
                 .compactMap { $0 }.joined(separator: " ")
+        case .atSource(let change):
+            (member, merchant) = (change.actor, "\(change.owner.merchant)")
+            request = ([change.name] + change.objects + [change.owner.isLive ? "live" : "test"])
+                .joined(separator: " ")
         case .concluded(let asked, let done, _, _):
             fields = line.entry.result(of: entries[asked]).map { [$0] } ?? []
             (ofLine, isDone) = (asked, done)

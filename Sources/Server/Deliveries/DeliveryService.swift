@@ -239,6 +239,14 @@ package actor DeliveryService: DeliveryRole {
         return true
     }
 
+    package func relay(_ body: [UInt8], to endpoint: WebhookEndpoint) async -> Bool {
+        let headers = Self.headers(for: body, nil, endpoint, shard.clock.nextStamp())
+        let answer = await parts.sender.post(
+            WebhookPost(url: endpoint.url, headers: headers, body: body))
+        shard.metrics.webhookAnswered(answer)
+        return answer.isSuccess
+    }
+
     /// Events that endpoints wait for. Unread ones count, wanted or not.
     package func addBacklog(to backlog: inout GatewayBacklog) async {
         for outbox in outboxes.values.sorted(by: { $0.endpoint.id < $1.endpoint.id }) {
@@ -481,20 +489,24 @@ package actor DeliveryService: DeliveryRole {
     /// Signs as Stripe does: the time and the body under each secret that is valid. The numbers
     /// show a merchant whether events are missing.
     private static func headers(
-        for body: [UInt8], _ one: DeliveryProgress.Waiting, _ endpoint: WebhookEndpoint,
+        for body: [UInt8], _ one: DeliveryProgress.Waiting?, _ endpoint: WebhookEndpoint,
         _ now: Timestamp
     ) -> [(name: String, value: String)] {
         let signed = Array("\(now.seconds).".utf8) + body
         let signatures = endpoint.signingSecrets(at: now).map { secret in
             "v1=" + hexadecimal(authenticationCode(of: signed, key: Array(secret.utf8)))
         }
+        let numbers: [(name: String, value: String)]? = one.map {
+            [
+                ("Sunny-Event-Number", "\($0.number)"),
+                ("Sunny-Previous-Event-Number", "\($0.previous)"),
+            ]
+        }
         return [
             ("Content-Type", "application/json; charset=utf-8"),
             ("User-Agent", "Sunny/1.0"),
             ("Stripe-Signature", (["t=\(now.seconds)"] + signatures).joined(separator: ",")),
-            ("Sunny-Event-Number", "\(one.number)"),
-            ("Sunny-Previous-Event-Number", "\(one.previous)"),
-        ]
+        ] + (numbers ?? [])
     }
 
     private static func hexadecimal(_ bytes: [UInt8]) -> String {

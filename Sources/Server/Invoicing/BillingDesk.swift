@@ -1,8 +1,8 @@
-import Billing
+package import Billing
 import Cluster
 import Environment
-import Gateway
-import Payments
+package import Gateway
+package import Payments
 import Primitives
 import StateStore
 import Vault
@@ -11,7 +11,7 @@ import Vault
 /// only.
 ///
 ///     input ─▶ engine ⇄ rows ─▶ decision ─▶ its lanes ─▶ engine again ─▶ one entry
-struct BillingDesk: Sendable {
+package struct BillingDesk: Sendable {
     let shard: ShardGateway
     let owner: MerchantMode
     private let seed: [UInt8]
@@ -27,7 +27,7 @@ struct BillingDesk: Sendable {
     }
 
     /// - Parameter seed: the source of a command's new ids.
-    init(_ shard: ShardGateway, of owner: MerchantMode, seed: [UInt8] = []) {
+    package init(_ shard: ShardGateway, of owner: MerchantMode, seed: [UInt8] = []) {
         (self.shard, self.owner, self.seed) = (shard, owner, seed)
         entropy = shard.random.bytes(32)
     }
@@ -40,7 +40,7 @@ struct BillingDesk: Sendable {
     // MARK: Deciding
 
     /// The decision may be committed only by a holder of its lanes.
-    func decide(_ input: BillingInput) async throws(BillingRefusal) -> BillingDecision {
+    package func decide(_ input: BillingInput) async throws(BillingRefusal) -> BillingDecision {
         try await run { (context) throws(BillingStop) in
             try BillingEngine.decide(input, in: context)
         }.result.get()
@@ -122,7 +122,7 @@ struct BillingDesk: Sendable {
     // MARK: Committing
 
     /// The facts of a decision, for a holder of its lanes.
-    func facts(of decision: BillingDecision) async -> [ShardEvent] {
+    package func facts(of decision: BillingDecision) async -> [ShardEvent] {
         var facts: [ShardEvent] = []
         if let (id, terms) = decision.payment {
             let stored = decision.stored

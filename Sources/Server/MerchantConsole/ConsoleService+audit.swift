@@ -143,6 +143,14 @@ extension JSONWriter {
             null("object")
             null("livemode")
             member("detail", detail)
+        case .atSource(let source):
+            member("actor", source.actor)
+            member("actor_kind", "move")
+            null("address")
+            member("action", source.name)
+            member("object", source.objects.joined(separator: " "))
+            member("livemode", source.owner.isLive)
+            member("detail", detail)
         case .concluded: break
         }
     }

@@ -32,6 +32,7 @@ public enum CheckoutBilling {
         let work = BillingWork(context, seed: context.entropy, isPreview: true)
         do throws(BillingStop) {
             let quote = try PageQuote(work: work, terms: terms).quote(code: nil)
+            if work.billing.isAtSource, terms.subscription != nil { throw .moving(.billedAtStripe) }
             if let end = terms.subscription?.trialEnd,
                 end < work.now.adding(days: trialDayCountMin).adding(seconds: -60)
             {

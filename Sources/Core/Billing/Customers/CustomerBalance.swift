@@ -25,9 +25,9 @@ struct CustomerBalance {
         work.billing.currency = currency
     }
 
-    /// The part of the balance that an invoice in this currency takes.
+    /// The part of the balance that an invoice in this currency takes. Stripe applies a mirrored one.
     func amount(in currency: Currency) -> Int64 {
-        work.billing.currency == currency ? work.billing.balance : 0
+        work.billing.currency == currency && !work.billing.isAtSource ? work.billing.balance : 0
     }
 
     /// Books an amount that an invoice leaves to later ones; at most once for each reason, or for

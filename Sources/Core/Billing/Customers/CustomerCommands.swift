@@ -8,6 +8,7 @@ struct CustomerCommands {
     func store(_ customer: Customer, _ update: CustomerBillingUpdate) throws(BillingStop) {
         try work.open(customer)
         guard !work.isCustomerGone else { throw .noSuch("customer", customer.id) }
+        try work.requireCustody()
         work.shown = RecordID(.customer, customer.id.stem)
         if let id = update.testClock, customer.version == 1 { try join(id) }
         work.billing.taxExemption = update.taxExemption ?? work.billing.taxExemption

@@ -27,6 +27,7 @@ struct InvoiceCommands {
             throw .missing(param: "customer")
         }
         try work.openExisting(customer)
+        try work.requireCustody(of: subscription)
         let currency =
             subscription?.currency ?? new.currency ?? work.billing.currency
             ?? CustomerBalance.defaultCurrency

@@ -20,6 +20,7 @@ struct ItemCommands {
         if let id = new.invoice, invoice?.customer != new.customer || invoice?.isVisible != true {
             throw .noSuch("invoice", id, param: "invoice")
         }
+        try work.requireCustody(of: subscription)
         let expected = invoice?.currency ?? subscription?.currency
         let (billed, currency) = try ItemPricing(work: work).make(
             new.details, in: new.currency ?? expected)

@@ -78,8 +78,11 @@ struct Preview {
     }
 
     private func next(
-        of subscription: Subscription, after changes: SubscriptionUpdate
+        of found: Subscription, after changes: SubscriptionUpdate
     ) throws(BillingStop) -> InvoiceID? {
+        // The next invoice is the same whichever side makes it.
+        var subscription = found
+        subscription.custody = .own
         guard subscription.status.ended == nil else { return nil }
         if question.cancelsNow {
             var end = SubscriptionEnd()

@@ -76,6 +76,7 @@ final class BillingWork {
     func openExisting(_ id: CustomerID, param: String? = "customer") throws(BillingStop) {
         try open(id)
         guard !isCustomerGone else { throw .noSuch("customer", id, param: param) }
+        try requireCustody()
     }
 
     /// For a preview without a customer.

@@ -155,6 +155,7 @@ extension Subscription {
     fileprivate var visible: Subscription {
         var copy = self
         (copy.due, copy.invoices, copy.isWaiting, copy.isTrialEndTold) = (nil, [], false, false)
+        copy.custody = .own
         for place in items.indices { copy.items[place].debits = [] }
         return copy
     }

@@ -16,6 +16,7 @@ struct Timers {
     /// - Parameter ignoresWait: whether to answer as if it waited for no invoice.
     static func nextStep(of subscription: Subscription, ignoresWait: Bool = false) -> Timestamp? {
         let (end, waits) = (subscription.period.end, subscription.isWaiting && !ignoresWait)
+        guard subscription.custody != .source else { return nil }
         switch subscription.status {
         case .canceled, .incompleteExpired: return nil
         case .incomplete(let expires): return waits ? nil : expires
@@ -27,7 +28,11 @@ struct Timers {
             let others = [
                 cancellation, subscription.collectionPause?.resumes, subscription.warning,
             ]
-            return (others + subscription.discounts.map(\.end)).reduce(end) { min($0, $1 ?? end) }
+            let next = (others + subscription.discounts.map(\.end)).reduce(end) {
+                min($0, $1 ?? end)
+            }
+            // The end of a promised period waits for the check that Stripe billed no later one.
+            return subscription.custody == .own || next < end ? next : cancellation
         }
     }
 
@@ -118,7 +123,7 @@ struct Timers {
 extension Subscription {
     /// The time of `trial_will_end`, while that is still to be told.
     var warning: Timestamp? {
-        status == .trialing && visibility == .announced && !isTrialEndTold
+        status == .trialing && visibility == .announced && !isTrialEndTold && custody != .source
             ? trial?.end.adding(days: -3) : nil
     }
 }

@@ -1,5 +1,5 @@
-import Payments
-import Primitives
+package import Payments
+package import Primitives
 
 /// Prices the time of a subscription's items: whole periods, parts of one, and unused time.
 ///
@@ -29,6 +29,18 @@ struct Proration {
             amounts.append(billed)
         }
         return amounts
+    }
+
+    /// Notes the present prices as billed for a period that Stripe has billed.
+    func assumeBilled(_ subscription: inout Subscription) {
+        let span =
+            subscription.status.ended == nil ? subscription.billable(subscription.period) : nil
+        let numbers = subscription.items.map(\.number)
+        let shares = span.map { parts(of: numbers, in: subscription, over: $0) }
+        for (place, number) in numbers.enumerated() {
+            subscription.items[place].debits =
+                span.map { [.init(amount: shares?[number]?.debit ?? 0, period: $0)] } ?? []
+        }
     }
 
     /// Bills some items for a part of one period.
@@ -133,7 +145,7 @@ extension Subscription {
     var amount: Int64 { items.reduce(0) { $0 + $1.amount } }
 
     /// The end of its period if no cancellation shortened it.
-    var naturalEnd: Timestamp {
+    package var naturalEnd: Timestamp {
         isInTrial ? trial?.end ?? period.end : schedule.cycle(upTo: period.end).end
     }
 

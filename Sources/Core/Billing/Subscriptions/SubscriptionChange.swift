@@ -23,6 +23,7 @@ struct SubscriptionChange {
             subscription.customer,
             alongWith: subscription.products + [.settings]
                 + subscription.invoices.map { .record($0.row) })
+        try work.requireCustody(of: subscription)
         let invoices: [Invoice] = try work.all(subscription.invoices.map(\.stem))
         guard work.isPreview || !invoices.contains(where: { $0.tentative != nil && $0.takesMoney })
         else { throw .busy }
@@ -53,6 +54,10 @@ struct SubscriptionChange {
             new.collectionPause = pause
         }
         let (turn, time) = (try turn(from: old, to: new, terms), try time(of: update, in: old))
+        if case .promised(let until) = old.custody {
+            guard work.now < until else { throw .busy }
+            guard turn == .none else { throw .moving(.promised) }
+        }
         move(&new, by: turn, at: time)
         if turn == .restart, old.isInTrial, let ending = try Renewal(work: work).ending(of: new) {
             try Renewal(work: work).endTrial(of: new, by: ending)

@@ -36,6 +36,8 @@ public struct AuditLine: Hashable, Sendable {
         case requested(OperatorRequest, fields: [AuditField]? = nil)
         /// From version 7 of the cluster on.
         case acted(TeamAction)
+        /// From version 24 of the cluster on.
+        case atSource(SourceChange)
         /// The request of that line was carried out, or not; `text` says what was before and after.
         case concluded(request: UInt64, isDone: Bool, text: String, audience: AuditAudience? = nil)
     }
@@ -95,6 +97,7 @@ extension AuditLine.Entry: BinaryCodable {
         case .requested(let request, nil): writer.fields(0, request)
         case .requested(let request, let fields?): writer.fields(116, request, fields)
         case .acted(let action): writer.fields(2, action)
+        case .atSource(let change): writer.fields(190 as UInt8, change)
         case .concluded(let request, let isDone, let text, let audience):
             writer.fields(audience == nil ? 1 : 117, request, isDone, text)
             if let audience { writer.fields(audience) }
@@ -112,6 +115,7 @@ extension AuditLine.Entry: BinaryCodable {
                 request: try reader.field(), isDone: try reader.field(), text: try reader.field(),
                 audience: tag == 1 ? nil : try AuditAudience(from: &reader))
         case 2: self = .acted(try reader.field())
+        case 190: self = .atSource(try reader.field())
         default: throw .invalid(what: "entry of the audit log", offset: start)
         }
     }

@@ -104,7 +104,7 @@ extension AuditLine.Entry {
         guard case .concluded(_, let isDone, let text, let stored) = self else { return nil }
         let earlier: AuditAudience =
             switch request {
-            case .acted?: .merchant
+            case .acted?, .atSource?: .merchant
             case .requested(let asked, _)?: AuditPolicy(ofEarlier: asked).resultAudience(isDone)
             case .concluded?, nil: .operators
             }
@@ -122,6 +122,8 @@ extension AuditLine.Entry {
         case .acted(let action):
             CardNumber.appears(in: action.email)
                 || CardNumber.appears(in: action.object ?? "", named: "id")
+        case .atSource(let change):
+            change.objects.contains { CardNumber.appears(in: $0, named: "id") }
         case .concluded(_, _, let text, _): CardNumber.appears(in: text)
         }
     }
@@ -136,7 +138,7 @@ extension AuditLine.Entry {
         case .requested(let request, let fields):
             guard !hasCardNumber(outside: checked) else { return nil }
             return .requested(request, fields: isTyped ? fields : nil)
-        case .acted: return hasCardNumber ? nil : self
+        case .acted, .atSource: return hasCardNumber ? nil : self
         case .concluded(let request, let isDone, let text, let audience):
             return .concluded(
                 request: request, isDone: isDone, text: CardNumber.masked(in: text),

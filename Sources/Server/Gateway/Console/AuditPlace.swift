@@ -38,6 +38,8 @@ extension Replica where Machine == GatewayMachine {
             return AuditPlace(merchant: merchant, request: line.number)
         case .acted(let action):
             return AuditPlace(merchant: action.merchant, request: line.number)
+        case .atSource(let change):
+            return AuditPlace(merchant: change.owner.merchant, request: line.number)
         case .concluded(let request, _, _, _):
             guard
                 case .auditPlace(var place)? = await fetch(.auditPlace(request, in: group))

@@ -48,6 +48,7 @@ package struct UpdateCustomer: RecordCommand {
         guard let customer = await context.customer(id), let details = customer.details else {
             throw .noSuch(.customer, id.stem)
         }
+        if details.billing.isAtSource { throw .object(.move(.billedAtStripe)) }
         if case .set(let method?) = update.defaultMethod,
             await context.method(method)?.customer != id
         {
@@ -72,6 +73,8 @@ package struct DeleteCustomer: RecordCommand {
 
     package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let deleted = try await EditRecord(edit: .deleteCustomer(id)).next(in: context).record
+        let billing = await context.customer(id)?.details?.billing
+        if billing?.isAtSource == true { throw .object(.move(.billedAtStripe)) }
         if await context.replica.isHeld([id.stem], of: context.merchant) {
             throw .object(.privacy(.legalHold))
         }

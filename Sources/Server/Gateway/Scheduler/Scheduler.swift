@@ -76,7 +76,7 @@ package actor Scheduler: ShardService {
             of: DueQueue.List(kind: .sessionDue, hasTestClock: false),
             through: shard.clock.nextStamp().advanced(byMilliseconds: -600_000), limit: 1000)
         backlog.overdueBillingCount += late.count {
-            $0.object.kind == .subscription || $0.object.kind == .invoice
+            [.subscription, .invoice, .handover].contains($0.object.kind)
         }
     }
 

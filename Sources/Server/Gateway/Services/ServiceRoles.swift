@@ -80,6 +80,8 @@ extension ShardGateway {
 package protocol DeliveryRole: ShardService {
     /// Sends an event once more; false without such an endpoint.
     func resend(_ number: UInt64, to id: EndpointID) async -> Bool
+    /// Signs and sends the body of another sender's event once; true if the endpoint has taken it.
+    func relay(_ body: [UInt8], to endpoint: WebhookEndpoint) async -> Bool
     /// Whether a completed session's page has to wait for the shop, or may have to.
     func awaits(_ session: SessionID) async -> Bool
     /// The time since which an endpoint has not taken a draft's `invoice.created`; nil if all have.

@@ -6,7 +6,7 @@ interface Line {
   id: number;
   at: number;
   actor: string;
-  actor_kind: "member" | "operator";
+  actor_kind: "member" | "operator" | "move";
   address: string | null;
   action: string;
   object: string | null;
