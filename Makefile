@@ -47,8 +47,10 @@ PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 # Debian's packages: for the program and its demo, and what tests and tools need beyond them.
 BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-dev libxgboost-dev \
   libexpat1-dev zlib1g-dev libmimalloc-dev libtcmalloc-minimal4 esbuild node-react node-react-dom \
-  node-qrcode-generator python3-yaml libmodsecurity-dev modsecurity-crs libmaxminddb-dev
-TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript gcc libc6-dev iproute2 curl
+  node-qrcode-generator python3-yaml libmodsecurity-dev modsecurity-crs libmaxminddb-dev \
+  librnp-dev
+TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript gcc libc6-dev iproute2 curl \
+  gnupg
 LONG_PACKAGES := spin debootstrap nftables gdb prometheus buildah haproxy jq socat faketime \
   libcbor0.8 libconfig9 libhoel1.4 libiddawc1.1 libldap-2.5-0 liboath0
 # Servers that tests run with the libraries above. They are only unpacked: their install scripts

@@ -35,7 +35,14 @@ COPIES = {
     "swift": ["ICU"],
 }
 # Debian's packages that a program loads only when it needs them.
-LOADED = ["libmaxminddb0", "libmodsecurity3", "libsofthsm2", "libxgboost0", "modsecurity-crs"]
+LOADED = [
+    "libmaxminddb0",
+    "libmodsecurity3",
+    "librnp0",
+    "libsofthsm2",
+    "libxgboost0",
+    "modsecurity-crs",
+]
 
 
 def output(*command: str | Path) -> str:

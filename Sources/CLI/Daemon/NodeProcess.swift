@@ -11,6 +11,7 @@ import MerchantAPI
 import MerchantConsole
 import Node
 import NodeTLS
+import OpenPGP
 import PostQuantum
 import Settings
 import StateStore
@@ -90,7 +91,7 @@ struct NodeProcess: Sendable {
             // it, and the installation of a snapshot, or the end, can.
             workers = try [
                 "journal", "state writer", "state reader", "vault", "snapshots", "folders",
-                "passwords", "inspection",
+                "passwords", "inspection", "card files",
             ].map {
                 try WorkerThread(
                     name: $0, loop: loop, yields: $0 == "state writer" || $0 == "snapshots")
@@ -137,6 +138,7 @@ struct NodeProcess: Sendable {
             environment.linkNetwork = ProxiedNetwork(network, through: proxy, loop: loop)
         }
         environment.signatures = JWTSignatures()
+        environment.fileCipher = (ProcessCipher(), workers[8])
         environment.atlas = files.firewallParts.atlas
         environment.inspector = files.firewallParts.inspector(
             on: loop, worker: workers[7], metrics: metrics)

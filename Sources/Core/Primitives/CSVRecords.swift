@@ -13,7 +13,7 @@ public struct CSVFault: Error, Hashable, Sendable {
 }
 
 /// Cuts bytes into records as they arrive: UTF-8 or UTF-16, any line ends, quoted fields.
-package struct CSVRecords {
+package struct CSVRecords: Sendable {
     /// Nil until the header has shown it: till then a record is one line in one field.
     package var delimiter: UInt8?
     /// The line on which the present record began.

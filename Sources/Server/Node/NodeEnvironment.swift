@@ -70,6 +70,8 @@ public struct NodeEnvironment: Sendable {
     public var tracer: Tracer?
     /// Nil in the simulator, whose nodes issue no tokens.
     public var signatures: (any TokenSignatures)?
+    /// OpenPGP, and the thread of all work on card files.
+    public var fileCipher: (cipher: any FileCipher, worker: any BlockingWorker)?
     /// Called on the loop.
     public let onNotice: @Sendable (NodeNotice) -> Void
 

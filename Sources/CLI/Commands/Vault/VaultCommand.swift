@@ -3,6 +3,7 @@ import ArgumentParser
 import CommandKit
 import ConfigText
 import HSM
+import OpenPGP
 import Settings
 import Vault
 
@@ -19,7 +20,7 @@ struct VaultCommand: ParsableCommand {
             VaultCustodiansCommand.self,
             VaultStatusCommand.self, VaultRotateCommand.self, VaultMigrateCommand.self,
             VaultEraseCommand.self,
-            VaultUnlockCommand.self, VaultModuleCommand.self,
+            VaultUnlockCommand.self, VaultModuleCommand.self, VaultCipherCommand.self,
         ])
 }
 
@@ -119,5 +120,16 @@ struct VaultModuleCommand: ParsableCommand {
     func run() throws {
         try hardenProcess()
         ModuleService.run(in: folder)
+    }
+}
+
+struct VaultCipherCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cipher", abstract: "Run OpenPGP for the parent process.",
+        shouldDisplay: false)
+
+    func run() throws {
+        try hardenProcess()
+        CipherService.run()
     }
 }
