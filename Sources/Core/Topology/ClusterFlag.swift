@@ -19,6 +19,8 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
     case splitting = 6
     /// Whether a node that starts waits for rule packs and sanctions lists. The first one sets it.
     case requirePacks = 7
+    /// Whether merchants' cards may leave in files.
+    case cardExport = 8
 
     /// As operators write it.
     public var name: String {
@@ -30,6 +32,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .healing: "healing"
         case .splitting: "splitting"
         case .requirePacks: "require_packs"
+        case .cardExport: "card_export"
         }
     }
 
@@ -50,11 +53,13 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
             "Shards split by size and load. sunny cluster split works without it too."
         case .requirePacks:
             "A node that starts waits for rule packs and sanctions lists. The first one sets it."
+        case .cardExport:
+            "sunny cards export may write a merchant's cards to a file, once that is approved."
         }
     }
 
     /// The default.
-    public var defaultValue: Bool { self != .chaos && self != .requirePacks }
+    public var defaultValue: Bool { self != .chaos && self != .requirePacks && self != .cardExport }
 
     /// The first version whose nodes can read it.
     public var firstVersion: ClusterVersion {
@@ -64,6 +69,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .healing: ClusterFeature.healing.version
         case .splitting: ClusterFeature.splits.version
         case .requirePacks: ClusterFeature.rulePacks.version
+        case .cardExport: ClusterFeature.moving.version
         }
     }
 

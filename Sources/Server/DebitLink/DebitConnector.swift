@@ -28,7 +28,7 @@ package struct DebitConnector: Connector {
             guard let mandate = operation.presence.regional?.mandate else { return nil }
             let terms = DebitOrder.Terms(
                 reference: mandate.reference, signed: CivilDay(mandate.accepted),
-                isRecurrent: mandate.isMultiUse)
+                isRecurrent: mandate.isMultiUse, formerCreditor: mandate.formerCreditor)
             return order(operation, terms)
         case .refund: return order(operation, nil)
         case .reverse: return LinkMessage(DebitMessage.close(operation.attemptReference).encoded)

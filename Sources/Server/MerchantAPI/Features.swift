@@ -87,7 +87,7 @@ extension MerchantRecord {
         case .move, .moveFinding: nil
         case .invoiceCounter, .alias, .handover: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
-            .assessments, .identityProvider, .charts, .flags,
+            .assessments, .identityProvider, .charts, .flags, .cardFiles,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
             nil
         }
@@ -128,6 +128,7 @@ extension RecordKind {
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
+            .cardFileBook,
             .assessmentBook, .balance, .chartBook, .sanctionsCase, .flagBook, .adjustment,
             .methodConfiguration, .offlineSettings, .firewallBook, .storedCard, .cardRelease:
             nil

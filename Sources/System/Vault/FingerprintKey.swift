@@ -34,6 +34,7 @@ public struct FingerprintDomain: Hashable, Sendable {
     enum Purpose: UInt8, Sendable {
         case cardNumber = 1
         case idempotentRequest = 2
+        case cardFileKey = 3
     }
 
     let purpose: Purpose
@@ -47,5 +48,10 @@ public struct FingerprintDomain: Hashable, Sendable {
     /// The canonical parameters of a request under an idempotency key, within a merchant.
     public static func idempotentRequest(scope: String) -> FingerprintDomain {
         FingerprintDomain(purpose: .idempotentRequest, scope: scope)
+    }
+
+    /// The passphrase of the key for card files, within a merchant and mode.
+    public static func cardFileKey(scope: String) -> FingerprintDomain {
+        FingerprintDomain(purpose: .cardFileKey, scope: scope)
     }
 }

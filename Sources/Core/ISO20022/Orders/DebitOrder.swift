@@ -10,8 +10,13 @@ public struct DebitOrder: Hashable, Sendable {
         let reference: String
         let signed: CivilDay
         let isRecurrent: Bool
+        /// See `Mandate.formerCreditor`.
+        var formerCreditor: String?
 
-        public init(reference: String, signed: CivilDay, isRecurrent: Bool) {
+        public init(
+            reference: String, signed: CivilDay, isRecurrent: Bool, formerCreditor: String? = nil
+        ) {
+            self.formerCreditor = formerCreditor
             self.reference = reference
             self.signed = signed
             self.isRecurrent = isRecurrent
@@ -66,7 +71,7 @@ public struct DebitOrder: Hashable, Sendable {
                 [
                     XMLElement("MndtId", mandate.reference),
                     XMLElement("DtOfSgntr", "\(mandate.signed)"),
-                ]),
+                ] + Self.amendment(of: mandate, profile)),
             shop.map { XMLElement("UltmtCdtr/Nm", $0) },
             XMLElement("DbtrAgt/FinInstnId/Othr/Id", "NOTPROVIDED"),
             CreditTransfer.party("Dbtr", name, address), XMLElement("DbtrAcct/Id/IBAN", iban),
@@ -82,6 +87,19 @@ public struct DebitOrder: Hashable, Sendable {
         ).document(version: profile.version.ofDebits)
     }
 
+    /// Tells the payer's bank that the mandate has passed to another creditor.
+    private static func amendment(of mandate: Terms, _ profile: BankProfile) -> [XMLElement] {
+        guard let former = mandate.formerCreditor, former != profile.creditorID else { return [] }
+        return [
+            XMLElement("AmdmntInd", "true"),
+            XMLElement("AmdmntInfDtls/OrgnlCdtrSchmeId/Id/PrvtId/Othr", scheme(former)),
+        ]
+    }
+
+    private static func scheme(_ creditor: String) -> [XMLElement] {
+        [XMLElement("Id", creditor), XMLElement("SchmeNm/Prtry", "SEPA")]
+    }
+
     private var totals: [XMLElement] {
         [XMLElement("NbOfTxs", "1"), XMLElement("CtrlSum", BankAmount(amount).digits)]
     }
@@ -92,9 +110,7 @@ public struct DebitOrder: Hashable, Sendable {
             XMLElement("SvcLvl/Cd", "SEPA"), XMLElement("LclInstrm/Cd", "CORE"),
             XMLElement("SeqTp", mandate.isRecurrent ? "RCUR" : "OOFF"),
         ]
-        let scheme = [
-            XMLElement("Id", profile.creditorID ?? ""), XMLElement("SchmeNm/Prtry", "SEPA"),
-        ]
+        let scheme = Self.scheme(profile.creditorID ?? "")
         let start = [
             XMLElement("PmtInfId", "\(id)"), XMLElement("PmtMtd", "DD"),
             XMLElement("BtchBookg", "false"),
@@ -114,7 +130,7 @@ extension DebitOrder: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id.reference, amount, payer, merchant)
         writer.fields(decided, address?.town, address?.country, mandate != nil)
-        if let mandate { writer.fields(mandate.reference, mandate.signed, mandate.isRecurrent) }
+        if let mandate { writer.fields(mandate) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -126,11 +142,26 @@ extension DebitOrder: BinaryCodable {
         let (town, country): (String?, String?) = (try reader.field(), try reader.field())
         address = town.map { TownAndCountry(town: $0, country: country ?? "") }
         id = DebitReference(reference, isRefund: try !reader.field(Bool.self))
-        mandate =
-            id.isRefund
-            ? nil
-            : Terms(
-                reference: try reader.field(), signed: try reader.field(),
-                isRecurrent: try reader.field())
+        mandate = id.isRefund ? nil : try reader.field(Terms.self)
+    }
+}
+
+extension DebitOrder.Terms: BinaryCodable {
+    /// In the byte of `isRecurrent`: the former creditor follows.
+    private static let creditorFlag: UInt8 = 2
+
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(reference, signed)
+        writer.fields((isRecurrent ? 1 : 0) | (formerCreditor == nil ? 0 : Self.creditorFlag))
+        if let formerCreditor { writer.fields(formerCreditor) }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        (reference, signed) = (try reader.field(), try reader.field())
+        let start = reader.offset
+        let flags = try reader.readByte()
+        guard flags <= 1 | Self.creditorFlag else { throw .invalid(what: "flag", offset: start) }
+        isRecurrent = flags & 1 != 0
+        if flags & Self.creditorFlag != 0 { formerCreditor = try reader.field(String.self) }
     }
 }

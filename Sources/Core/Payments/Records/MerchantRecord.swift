@@ -15,6 +15,7 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
     indirect case charts(ChartBook)
+    indirect case cardFiles(CardFileBook)
     indirect case device(Device)
     indirect case deviceSale(DeviceSale)
     indirect case privacy(PrivacyJob)
@@ -73,6 +74,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .checkout(.link(let record)): visitor.visit(record) { .checkout(.link($0)) }
         case .teamMember(let record): visitor.visit(record) { .teamMember($0) }
         case .charts(let record): visitor.visit(record) { .charts($0) }
+        case .cardFiles(let record): visitor.visit(record) { .cardFiles($0) }
         case .device(let record): visitor.visit(record) { .device($0) }
         case .deviceSale(let record): visitor.visit(record) { .deviceSale($0) }
         case .privacy(let record): visitor.visit(record) { .privacy($0) }
@@ -128,6 +130,7 @@ extension MerchantRecord: BinaryCodable {
         case .checkout(let record): writer.fields(record)
         case .teamMember(let record): writer.fields(record)
         case .charts(let record): writer.fields(record)
+        case .cardFiles(let record): writer.fields(record)
         case .device(let record): writer.fields(record)
         case .deviceSale(let record): writer.fields(record)
         case .privacy(let record): writer.fields(record)
@@ -182,6 +185,7 @@ extension MerchantRecord: BinaryCodable {
         case .session, .paymentLink: self = .checkout(try reader.field())
         case .teamMember: self = .teamMember(try reader.field())
         case .chartBook: self = .charts(try reader.field())
+        case .cardFileBook: self = .cardFiles(try reader.field())
         case .device: self = .device(try reader.field())
         case .deviceSale: self = .deviceSale(try reader.field())
         case .privacyJob: self = .privacy(try reader.field())
@@ -233,6 +237,8 @@ public enum RecordEdit: Sendable {
     case deleteEndpoint(EndpointID)
     indirect case setIdentityProvider(MerchantID, ProviderTerms?)
     indirect case saveChart(MerchantID, SavedChart)
+    /// Its request is of test mode, as the book is.
+    indirect case cardFiles(MerchantID, isLive: Bool, CardFileEdit)
     indirect case privacy(PrivacyEdit)
     case switchMethods(MethodSwitches)
     indirect case changeOffline(OfflineChange)
@@ -249,6 +255,7 @@ public enum RecordEdit: Sendable {
         case .updateMethod(let id, _): (.method, id.stem)
         case .setIdentityProvider(let merchant, _): (.identityProvider, merchant.stem)
         case .saveChart(let merchant, _): (.chartBook, merchant.stem)
+        case .cardFiles(let merchant, _, _): (.cardFileBook, merchant.stem)
         case .createEndpoint: (.endpoint, nil)
         case .privacy(let edit): (.privacyJob, edit.stem)
         case .switchMethods: (.methodConfiguration, nil)
@@ -271,6 +278,8 @@ public enum RecordEdit: Sendable {
         case .changeOffline(let change): .offlineSettings(change.decide(in: context))
         case .setIdentityProvider(_, let terms): .identityProvider(.next(terms, in: context))
         case .saveChart(_, let chart): .charts(chart.decide(in: context))
+        case .cardFiles(_, let isLive, let edit):
+            .cardFiles(try edit.decide(isLive: isLive, in: context))
         case .privacy(let edit): .privacy(try edit.decide(in: context))
         case .createEndpoint(let new): .endpoint(new.endpoint(in: context))
         case .updateEndpoint(_, let update):
@@ -300,6 +309,7 @@ public enum RecordEdit: Sendable {
         case .switchMethods(let switches): writer.fields(115, switches)
         case .changeOffline(let change): writer.fields(135 as UInt8, change)
         case .saveChart(let id, let chart): writer.fields(233 as UInt8, id, chart)
+        case .cardFiles(let id, let isLive, let edit): writer.fields(140 as UInt8, id, isLive, edit)
         case .privacy(let edit): writer.fields(234 as UInt8, edit)
         case .setIdentityProvider(let id, let terms): writer.fields(210 as UInt8, id, terms)
         }
@@ -316,6 +326,8 @@ public enum RecordEdit: Sendable {
         case 65: self = .changeCredential(try reader.field())
         case 115: self = .switchMethods(try reader.field())
         case 135: self = .changeOffline(try reader.field())
+        case 140:
+            self = .cardFiles(try reader.field(), isLive: try reader.field(), try reader.field())
         case 162: self = .changeFlag(try reader.field())
         case 210: self = .setIdentityProvider(try reader.field(), try reader.field())
         case 220: self = .replaceFirewall(try reader.field())

@@ -41,6 +41,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     indirect case billing(BillingRefusal)
     /// From version 24 on.
     case move(MoveRefusal)
+    case cardFiles(CardFileRefusal)
 }
 
 /// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
@@ -79,6 +80,7 @@ extension ObjectRefusal: BinaryCodable {
         case .spent(let use): writer.fields(196 as UInt8, use)
         case .law(let rule): writer.fields(204 as UInt8, rule)
         case .cardNumber(let field): writer.fields(100, field)
+        case .cardFiles(let refusal): writer.fields(140 as UInt8, refusal)
         case .storedCard(let refusal): writer.fields(66, refusal)
         case .billing(let refusal): writer.fields(169 as UInt8, refusal)
         case .move(let refusal): writer.fields(191 as UInt8, refusal)
@@ -116,6 +118,7 @@ extension ObjectRefusal: BinaryCodable {
         case 235: self = .privacy(try reader.field())
         case 204: self = .law(try reader.field())
         case 100: self = .cardNumber(field: try reader.field())
+        case 140: self = .cardFiles(try reader.field())
         case 169: self = .billing(try reader.field())
         case 191: self = .move(try reader.field())
         case 66: self = .storedCard(try reader.field())

@@ -36,6 +36,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case sanctionsCase = 223
     case assessmentBook = 246
     case chartBook = 233
+    case cardFileBook = 140
     case privacyJob = 234
     case device = 152
     case deviceSale = 153
@@ -92,6 +93,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
                 needs: .devices)
         case .chartBook:
             RecordSchema(.init(record: 233, query: 233), needs: .lake)
+        case .cardFileBook: RecordSchema(.init(record: 140, query: 140), needs: .moving)
         case .assessmentBook:
             RecordSchema(.init(record: 246, query: 246), needs: .assessments)
         case .teamMember:
@@ -186,7 +188,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             .init(.followsMerchant, .carried, setting, .noPerson, .absent)
         case .plan, .teamMember:
             .init(.followsMerchant, .carried, .withAccount, .kept(because: "staff"), .searched)
-        case .sanctionsCase:
+        case .sanctionsCase, .cardFileBook:
             .init(
                 .followsMerchant, .carried, .forever(because: "evidence"), .kept(because: "staff"),
                 .screened(by: "the admin routes"))

@@ -208,6 +208,7 @@ extension MerchantRecord {
         case .move(let move): .move(move.withoutSecrets)
         case .method(let method): .method(method.withoutSealedCard)
         case .credentials(let book): .credentials(book.withoutSecrets)
+        case .cardFiles(let book): .cardFiles(book.withoutSecrets)
         default: self
         }
     }

@@ -182,6 +182,7 @@ extension CommandDraft {
         case .privacy(let refusal): return APIError(refusal)
         case .move(let refusal):
             return .invalid(refusal.text, code: refusal == .billedAtStripe ? refusal.rawValue : nil)
+        case .cardFiles(let refusal): return .invalid(refusal.message)
         case .catalog(let refusal): return error(for: refusal)
         case .billing(let refusal):
             guard case .object(.subscription(let draft)) = self else { return APIError(refusal) }

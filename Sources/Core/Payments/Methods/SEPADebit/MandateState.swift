@@ -27,7 +27,12 @@ public final class MandateState: Hashable, Sendable {
     static func following(_ payment: Payment, from old: MandateState?) -> MandateState? {
         guard let attempt = payment.attempts.last, let used = attempt.presence.regional?.mandate
         else { return old }
-        let state = old ?? MandateState(used, amount: payment.terms.amount)
+        var state = old ?? MandateState(used, amount: payment.terms.amount)
+        if attempt.hold != nil, state.mandate.formerCreditor != nil {
+            var amended = state.mandate
+            amended.formerCreditor = nil
+            state = MandateState(amended, amount: state.amount, hasEnded: state.hasEnded)
+        }
         let final: [Decline.Reason?] = [.accountClosed, .debitNotAuthorized, .invalidAccount]
         let ends =
             state.mandate.isMultiUse
