@@ -1,5 +1,5 @@
 public import Payments
-public import Primitives
+import Primitives
 
 /// The next state of a customer who moves from Stripe, or back.
 public struct BillingMove: Sendable {

@@ -1,8 +1,9 @@
 public import Primitives
 
 //   atSource ─▶ marking ─▶ promised ─▶ done
-//       ▲          │ a reason  │ the way back
-//       └───── returning ◀─────┘
+//     ▲   ▲        │ a reason  │         │ the way back
+//     │   └────────┘           ▼         │
+//     └─────────────────── returning ◀───┘
 
 /// The side that bills a copied customer. It has the customer's stem, and changes in its lane.
 public struct Handover: Hashable, Sendable {
@@ -22,7 +23,8 @@ public struct Handover: Hashable, Sendable {
 
     public enum State: Hashable, Sendable {
         case atSource
-        case marking(since: Timestamp)
+        /// The promises are those of an earlier cut-over.
+        case marking([Promise])
         case promised([Promise])
         case done
         case returning([Promise])
@@ -118,7 +120,7 @@ extension Handover.State: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .atSource: writer.fields(0)
-        case .marking(let since): writer.fields(1, since)
+        case .marking(let promise): writer.fields(1, promise)
         case .promised(let promise): writer.fields(2, promise)
         case .done: writer.fields(3)
         case .returning(let promise): writer.fields(4, promise)
@@ -129,7 +131,7 @@ extension Handover.State: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .atSource
-        case 1: self = .marking(since: try reader.field())
+        case 1: self = .marking(try reader.field())
         case 2: self = .promised(try reader.field())
         case 3: self = .done
         case 4: self = .returning(try reader.field())

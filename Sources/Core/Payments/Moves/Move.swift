@@ -114,10 +114,13 @@ public struct Move: Hashable, Sendable {
             public let old: String?
             /// The shop's endpoint here.
             public let here: EndpointID
+            /// The types of Stripe's events that the shop gets, or `*`.
+            public let events: [String]
 
-            public init(old: String?, here: EndpointID) {
+            public init(old: String?, here: EndpointID, events: [String]) {
                 self.old = old
                 self.here = here
+                self.events = events
             }
         }
 
@@ -353,12 +356,13 @@ extension Move.Relay: BinaryCodable {
 
 extension Move.Relay.Names: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(old, here)
+        writer.fields(old, here, events)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         old = try reader.field()
         here = try reader.field()
+        events = try reader.field()
     }
 }
 

@@ -70,6 +70,7 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
     // Of the check before the first charge.
     case resumedAtStripe = "resumed_at_stripe"
     case changedOnBothSides = "changed_on_both_sides"
+    case billedLater = "billed_later"
     // Of a way back.
     case periodEnded = "period_ended"
     case changedHere = "changed_here"
@@ -95,6 +96,7 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
         case .refusedByStripe: "Stripe has refused the change."
         case .resumedAtStripe: "Its end was undone at Stripe, which goes on billing it."
         case .changedOnBothSides: "It was changed here and at Stripe. The terms from here apply."
+        case .billedLater: "Stripe has billed time after its end. Sunny bills from the end of that."
         case .periodEnded: "Its period at Stripe has ended."
         case .changedHere: "It has changes here that cannot be carried back."
         }

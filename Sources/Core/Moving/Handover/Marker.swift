@@ -1,0 +1,55 @@
+public import Payments
+import Primitives
+public import WebWire
+
+/// The entry in an object's metadata at Stripe that tells the gateway's cancellations and balance
+/// transactions from all others. Its value is the merchant, as two may copy one account.
+public struct Marker: Sendable {
+    public static let key = "sunny_move"
+    static let parameter = "metadata[\(key)]"
+    let value: String
+
+    public init(_ owner: MerchantMode) { value = owner.merchant.description }
+
+    public func isOn(_ object: JSONValue) -> Bool { object["metadata"][Self.key].text == value }
+
+    /// Whether the subscription ends, or has ended, only because it was marked.
+    public func ends(_ subscription: JSONValue) -> Bool {
+        guard isOn(subscription), subscription["cancel_at_period_end"] == true else { return false }
+        guard let ended = subscription["ended_at"].integer else { return true }
+        return subscription.periodSeconds("end").map { ended >= $0 } ?? false
+    }
+
+    /// The subscription as if it had never been marked.
+    public func hidden(in subscription: JSONValue) -> JSONValue {
+        guard isOn(subscription) else { return subscription }
+        let metadata = subscription["metadata"].members.filter { $0.name != Self.key }
+        var changes: [String: JSONValue] = ["metadata": .object(metadata)]
+        if ends(subscription) {
+            changes["cancel_at_period_end"] = false
+            for name in ["cancel_at", "canceled_at", "ended_at", "cancellation_details"] {
+                changes[name] = JSONValue.null
+            }
+            if subscription["status"] == "canceled" {
+                let trialEnd = subscription["trial_end"].integer ?? 0
+                let isInTrial = trialEnd >= subscription.periodSeconds("end") ?? .max
+                changes["status"] = isInTrial ? "trialing" : "active"
+            }
+        }
+        return .object(subscription.members.map { .init($0.name, changes[$0.name] ?? $0.value) })
+    }
+
+    /// The amount that the gateway has added to a balance with these transactions.
+    public func sum(of transactions: [JSONValue]) -> Int64 {
+        transactions.filter(isOn).reduce(0) { $0 &+ ($1["amount"].integer ?? 0) }
+    }
+}
+
+extension JSONValue {
+    /// The `start` or `end` of a subscription's period. Events of old versions have it outside the
+    /// items.
+    func periodSeconds(_ side: String) -> Int64? {
+        let name = "current_period_\(side)"
+        return self["items"]["data"].elements.first?[name].integer ?? self[name].integer
+    }
+}
