@@ -373,10 +373,6 @@ extension RecordList {
     }
 }
 
-extension MerchantMode {
-    package var text: String { merchant.stem.text(prefix: "", suffix: isLive ? ":live" : ":test") }
-}
-
 extension AggregateName {
     /// `MerchantMode.text`.
     mutating func appendInterpolation(_ owner: MerchantMode) {

@@ -60,6 +60,8 @@ public enum MoveReply: Sendable {
 }
 
 extension MerchantMode {
+    package var text: String { merchant.stem.text(prefix: "", suffix: isLive ? ":live" : ":test") }
+
     /// The name of the row for a text that the merchant chose. The digest is cryptographic, so
     /// that no merchant can take the row of another.
     package func stem(of name: String) -> IdentifierStem {
