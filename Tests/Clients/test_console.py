@@ -226,7 +226,7 @@ def needed(route: str) -> set[str]:
     method, path = route.split()
     first = path.removeprefix("/v1").split("/")[1]
     builders = {"owner", "admin", "developer"}
-    if first in ("members", "audit", "sso"):
+    if first in ("members", "audit", "sso") or (method, first) == ("POST", "moves"):
         return {"owner", "admin"}
     if first in (
         "keys",
@@ -234,6 +234,7 @@ def needed(route: str) -> set[str]:
         "firewall",
         "publishable_keys",
         "privacy",
+        "moves",
         "requests",
         "deliveries",
         "faults",

@@ -180,7 +180,7 @@ FOR_ALL = (
 FOR_SUPPORT = FOR_ALL.replace(" Reports,", "")
 FOR_DEVELOPERS = (
     f"{FOR_ALL}, Webhooks, API keys, Apps, Firewall, Requests, Faults, Payment methods, Branding"
-    ", Privacy"
+    ", Privacy, Move from Stripe"
 )
 ALL_ACTIONS = {"Refund", "Respond", "Edit", "Pay out", "Export", "Make a test payment"}
 

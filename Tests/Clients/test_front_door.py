@@ -106,6 +106,7 @@ KINDS = {
     "events": "event",
     "files": "file",
     "invoices": "invoice invoice_payment invoiceitem line_item",
+    "moves": "move move_finding",
     "payment_intents": "payment_intent invoice_payment",
     "payment_links": "payment_link item",
     "payment_methods": "payment_method mandate",
@@ -490,7 +491,7 @@ def test_a_key_with_one_permission_sees_no_other_resource(world: World) -> None:
                 assert (resource, right) == (intents, "write"), (resource, right, route)
         assert shown, resource
     without_references = "account balance devices events files privacy report_runs tokens"
-    without_references += " coupons customer_portal promotion_codes tax_rates test_clocks"
+    without_references += " coupons customer_portal moves promotion_codes tax_rates test_clocks"
     assert set(KINDS) - refused_expansions == {*without_references.split(), "webhook_endpoints"}
 
 

@@ -229,6 +229,12 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     limits = {"usd": {"max_amount": 5000, "max_sum": 90000}}
     assert call("POST /v1/offline_settings", limits=limits) == call("GET /v1/offline_settings")
 
+    # This demo has no link to Stripe. `test_move.py` holds a real move to the document.
+    call("POST /v1/moves", status=400, kind="copy")
+    assert call("GET /v1/moves/current")["run"] is None
+    assert call("GET /v1/moves/current/findings")["data"] == []
+    call("POST /v1/moves/current/stop", status=400)
+
     endpoint = call("POST /v1/webhook_endpoints", url=hooks.url, enabled_events=["*"])["id"]
     call("GET /v1/webhook_endpoints")
     call("GET /v1/webhook_endpoints/{id}", endpoint)

@@ -239,6 +239,10 @@ struct RouteTests {
         POST /v1/payment_method_configurations/:id            account              develop   12
         GET /v1/offline_settings                              account              read      1
         POST /v1/offline_settings                             account              develop   17
+        POST /v1/moves                                        moves                team      24
+        GET /v1/moves/current                                 moves                develop   24
+        GET /v1/moves/current/findings                        moves                develop   24
+        POST /v1/moves/current/stop                           moves                team      24
         GET /v1/balance/history                               balance_transactions read      5
         GET /v1/balance/history/:id                           balance_transactions read      5
         POST /v1/charges/:id/refund                           refunds              refund    1

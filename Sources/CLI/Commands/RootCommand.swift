@@ -34,7 +34,7 @@ extension RootCommand {
                     OAuthCommand.self, PaymentsCommand.self, RefundCommand.self,
                     EventsCommand.self, MethodsCommand.self, ProductsCommand.self,
                     PricesCommand.self, PaymentLinksCommand.self, ReportsCommand.self,
-                    RulesCommand.self, OfflineCommand.self, DevicesCommand.self,
+                    RulesCommand.self, OfflineCommand.self, DevicesCommand.self, MovesCommand.self,
                 ]
             ),
             (

@@ -43,6 +43,7 @@ extension APIRoute {
         AccountRoutes.all,
         MethodConfigurationRoutes.all,
         OfflineRoutes.all,
+        MoveRoutes.all,
     ].flatMap { $0 }
 }
 
@@ -84,7 +85,8 @@ extension MerchantRecord {
         case .billingSettings(let settings): settings
         case .promotionCodeEntry: nil
 
-        case .move, .moveFinding: nil
+        case .move(let move): move
+        case .moveFinding(let finding): finding
         case .invoiceCounter, .alias, .handover: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
             .assessments, .identityProvider, .charts, .flags, .cardFiles,

@@ -162,6 +162,7 @@ extension APIRoute {
         let address = currentAddress
         if address.hasSuffix("/refunds") { return "refund.create" }
         if address == "/v1/billing_settings" { return "billing_settings.update" }
+        if address == "/v1/moves/current/stop" { return "move.stop" }
         if address == "/v1/invoices/create_preview" { return "invoice.preview" }
         if let verb = ["replace", "test"].first(where: { address == "/v1/radar/rules/\($0)" }) {
             return "radar.rule.\(verb)"
@@ -197,6 +198,9 @@ extension Answer {
                 Money(minorUnits: $0.sumMax, currency: $0.currency).formatted
             }
             words = settings.terms.isEnabled ? "on, up to " + sums.joined(separator: ", ") : "off"
+        case .record(.move(let move))?:
+            let order = move.run.order
+            words = "run \(move.run.number), \(order.kind.name)" + (order.isDry ? ", dry" : "")
         // The text of a rule may name a person.
         case .record(.rules(let book))?:
             words =

@@ -28,6 +28,7 @@ import { Webhooks } from "./developers/Webhooks";
 import { BalancePage } from "./money/BalancePage";
 import { PayoutPage, Payouts } from "./money/Payouts";
 import { Reports } from "./money/Reports";
+import { MovePage } from "./moves/MovePage";
 import { Charts } from "./overview/Charts";
 import { Overview } from "./overview/Overview";
 import { DeviceSales, Devices } from "./payments/Devices";
@@ -92,6 +93,7 @@ export const ROUTES: Route[] = [
   { path: "methods", view: Methods, listed: ["Account", "Payment methods", "m"] },
   { path: "branding", view: Branding, needs: "develop", listed: ["Account", "Branding", "n"] },
   { path: "privacy", view: Privacy, needs: "privacy", listed: ["Account", "Privacy", "j"] },
+  { path: "move", view: MovePage, needs: "develop", listed: ["Account", "Move from Stripe"] },
   { path: "team", view: Team, needs: "team", listed: ["Account", "Team", "t"] },
   { path: "audit", view: AuditLog, needs: "audit", listed: ["Account", "Audit log", "a"] },
   { path: "security", view: Security, listed: ["Account", "Your security", "s"] },

@@ -22,6 +22,8 @@ LISTS = (stripe.ListObject, stripe.SearchResultObject)
 # Stripe has no such objects and events.
 OWN_OBJECTS = {
     "billing_settings",
+    "move",
+    "move_finding",
     "offline_settings",
     "publishable_key",
     "radar.rule",

@@ -46,6 +46,10 @@ extension MerchantReader {
         case .object(.subscription(let given)): draft = try await given.completed(by: self)
         case .object(.command(.device(.register))):
             guard service.gateway.isOn(.devices, caller.merchant) else { throw .devicesNotEnabled }
+        case .object(.command(.move)) where caller.maker.app != nil:
+            throw APIError(
+                status: 403, kind: .invalidRequest,
+                message: "An app cannot move a merchant's account. Use the merchant's own key.")
         default: break
         }
     }

@@ -31,6 +31,9 @@ struct EndpointGuard {
                 try require(["*"], for: "Enabling an endpoint again", param: "disabled")
             }
             try require(update.events ?? [], for: "Enabling these events", param: "enabled_events")
+        case .object(.command(.move(.start(let order)))):
+            // Stripe's events go to the request's address, and on to an endpoint of its choice.
+            if case .cutOver = order.kind { try require(["*"], for: "A cut-over", param: nil) }
         default: break
         }
     }
