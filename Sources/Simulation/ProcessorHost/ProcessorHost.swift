@@ -328,11 +328,23 @@ public actor ProcessorHost: LoopActor, ControlledHost {
         if !waits, action != nil || !rest.isEmpty { after(.zero, next) }
     }
 
-    /// Nil when the account has no URL.
+    /// Nil when the account or the endpoint has no URL. Any caller can make an endpoint, so one
+    /// gets its notifications only on the loopback, or at a host of the account's own URLs.
     func request(for delivery: NoticeCourier.Delivery) -> (SocketAddress, WebRequest)? {
         let notification = delivery.notification
-        guard let account = instance.accounts.first(where: { $0.name == notification.account }),
-            case let urls = account.noticeURLs, !urls.isEmpty,
+        guard var account = instance.accounts.first(where: { $0.name == notification.account })
+        else { return nil }
+        if let id = notification.endpoint {
+            guard let (url, secret) = instance.processor.endpoint(id),
+                let address = NoticeURL(url)?.address,
+                address.isLoopback
+                    || account.noticeURLs.contains(where: {
+                        NoticeURL($0)?.address.host == address.host
+                    })
+            else { return nil }
+            (account.noticeURLs, account.noticeSecret) = ([url], secret)
+        }
+        guard case let urls = account.noticeURLs, !urls.isEmpty,
             let url = NoticeURL(urls[(notification.number + delivery.attemptCount) % urls.count])
         else { return nil }
         let kind = type(of: instance.processor)

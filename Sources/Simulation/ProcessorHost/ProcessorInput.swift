@@ -27,6 +27,8 @@ struct Notification: Sendable {
     let number: Int
     let account: String
     let body: [UInt8]
+    /// Nil for the account's own URLs.
+    let endpoint: String?
 }
 
 /// A processor and everything else that follows from the inputs.
@@ -67,7 +69,9 @@ struct ProcessorInstance: Sendable {
         turn.omitsOptionalMembers = omitsOptionalMembers
         var output = Output()
         processor.onTime(&turn)
-        let isQuiet = turn.today == day && turn.lines.isEmpty && turn.notifications.isEmpty
+        let isQuiet =
+            turn.today == day && turn.lines.isEmpty && turn.notifications.isEmpty
+            && !turn.hasChanged
         switch input.content {
         case .time: if isQuiet { return nil }
         case .setUp: break
@@ -93,10 +97,11 @@ struct ProcessorInstance: Sendable {
         inputCount += 1
         lines += turn.lines
         output.lines = turn.lines
-        for (account, body) in turn.notifications {
+        for (account, body, endpoint) in turn.notifications {
             notificationCount += 1
             output.notifications.append(
-                Notification(number: notificationCount, account: account, body: body))
+                Notification(
+                    number: notificationCount, account: account, body: body, endpoint: endpoint))
         }
         return output
     }

@@ -19,7 +19,7 @@ public protocol SimulatedProcessor: Sendable {
 
     /// Does what is due: expires holds and keys, and closes each day before `turn.today`. It runs
     /// before every other input and ten times a second, so it has to be cheap. It may draw chance
-    /// only when it journals or notifies, or on a new day.
+    /// only when it journals, notifies or sets `hasChanged`, or on a new day.
     mutating func onTime(_ turn: inout ProcessorTurn)
 
     /// Returns the number of things that it has changed.
@@ -33,6 +33,9 @@ public protocol SimulatedProcessor: Sendable {
     /// The cards of all accounts, with the removed ones; of each account the oldest first. By
     /// default none.
     var savedCards: [SimulatedSavedCard] { get }
+
+    /// A webhook endpoint that a caller has made; nil while it is disabled, and by default.
+    func endpoint(_ id: String) -> (url: String, secret: String)?
 
     /// The headers of one delivery of a notification, such as its type and a signature of the time.
     static func headers(of notification: [UInt8], for account: ProcessorAccount, at now: Timestamp)
@@ -49,6 +52,7 @@ extension SimulatedProcessor {
     public static var noticePath: String { "" }
     public static var hasPureReads: Bool { false }
     public var savedCards: [SimulatedSavedCard] { [] }
+    public func endpoint(_ id: String) -> (url: String, secret: String)? { nil }
 
     public func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn) -> Bool {
         false
@@ -69,7 +73,10 @@ public struct ProcessorTurn: Sendable {
     /// Whether answers, notifications and reports lack the members that the maker calls optional.
     public var omitsOptionalMembers = false
     public var lines: [ProcessorLine] = []
-    public private(set) var notifications: [(account: String, body: [UInt8])] = []
+    /// Whether the time has changed something of which no line or notification may tell.
+    public var hasChanged = false
+    public private(set) var notifications: [(account: String, body: [UInt8], endpoint: String?)] =
+        []
 
     public init(
         now: Timestamp, clock: Timestamp? = nil, origin: String, accounts: [ProcessorAccount],
@@ -89,8 +96,10 @@ public struct ProcessorTurn: Sendable {
     }
 
     /// The host delivers it after the answer, until it is acknowledged.
-    public mutating func notify(_ account: String, _ body: [UInt8]) {
-        notifications.append((account, body))
+    ///
+    /// - Parameter endpoint: nil for the account's own URLs.
+    public mutating func notify(_ account: String, _ body: [UInt8], endpoint: String? = nil) {
+        notifications.append((account, body, endpoint))
     }
 
     /// Random characters for an id.

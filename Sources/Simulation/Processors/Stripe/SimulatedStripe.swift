@@ -82,6 +82,9 @@ public struct SimulatedStripe: SimulatedProcessor {
         for place in books.indices where books[place].agenda.isDue(turn) {
             withBook(of: books[place].account, &turn, StripePayers.doWhatIsDue)
         }
+        for place in books.indices where books[place].billingAgenda.isDue(turn) {
+            withBook(of: books[place].account, &turn, StripeBilling.doWhatIsDue)
+        }
         defer { day = turn.today }
         guard let day, day < turn.today else { return }
         _ = withEachBook(&turn) { book in
@@ -123,6 +126,16 @@ public struct SimulatedStripe: SimulatedProcessor {
     }
 
     public var savedCards: [SimulatedSavedCard] { books.flatMap { $0.cards.all.map(\.saved) } }
+
+    public func endpoint(_ id: String) -> (url: String, secret: String)? {
+        for book in books {
+            guard let endpoint = book.find(.endpoints, id), endpoint["status"] == "enabled",
+                let url = endpoint["url"].text, let secret = book.secrets[id]
+            else { continue }
+            return (url, secret)
+        }
+        return nil
+    }
 
     public static func headers(
         of notification: [UInt8], for account: ProcessorAccount, at now: Timestamp

@@ -77,8 +77,6 @@ enum StripeAPI {
         case "POST payment_intents/ID/cancel": return try StripeIntents.cancel(id, &form, &book)
         case "POST setup_intents": return try StripeIntents.setUp(&form, &book)
         case "POST setup_intents/ID/cancel": return try StripeIntents.cancel(id, &form, &book)
-        case "POST customers": return try StripeCards.createCustomer(&form, &book)
-        case "DELETE customers/ID": return try StripeCards.deleteCustomer(id, &form, &book)
         case "POST payment_methods/ID/attach": return try StripeCards.attach(id, &form, &book)
         case "POST payment_methods/ID/detach": return try StripeCards.detach(id, &form, &book)
         case "POST checkout/sessions": return try StripeSessions.create(&form, &book)
@@ -88,10 +86,16 @@ enum StripeAPI {
         case "POST files": return try StripeFiles.create(request, &form, &book)
         case "GET payment_intents": return try book.intents.list(url, &form) { !$0.isSetup }
         case "GET payouts": return try book.payouts.list(url, &form) { _ in true }
-        case "GET customers/ID/payment_methods":
-            _ = (try book.customers.get(id), try form.choice("type", of: ["card"]))
-            return try book.cards.list(url, &form) {
-                $0.saved.customer == id && !$0.saved.isRemoved
+        case "GET setup_intents":
+            let (customer, method) = (form.text("customer"), form.text("payment_method"))
+            return try book.intents.list(url, &form) {
+                $0.isSetup && (customer == nil || $0.terms.customer == customer)
+                    && (method == nil || $0.method == method)
+            }
+        case "GET charges":
+            let customer = form.text("customer")
+            return try book.charges.list(url, &form) {
+                customer == nil || $0.terms.customer == customer
             }
         case "GET refunds":
             let intent = form.text("payment_intent")
@@ -107,14 +111,18 @@ enum StripeAPI {
             }
         case "GET payment_intents/ID", "GET setup_intents/ID", "GET checkout/sessions/ID",
             "GET charges/ID", "GET refunds/ID", "GET disputes/ID", "GET payouts/ID",
-            "GET balance_transactions/ID", "GET files/ID", "GET customers/ID",
+            "GET balance_transactions/ID", "GET files/ID",
             "GET payment_methods/ID":
             try form.finish()
             guard let object = book.object(id),
                 object["object"].text.map({ $0 + "s" }) == path[..<place].joined(separator: ".")
             else { throw .missing(id) }
             return object
-        default: throw StripeError(404, "Unrecognized request URL.")
+        default:
+            if let object = try StripeBilling.route(request.method, path, &form, &book) {
+                return object
+            }
+            throw StripeError(404, "Unrecognized request URL.")
         }
     }
 

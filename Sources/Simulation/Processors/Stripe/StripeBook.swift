@@ -6,12 +6,21 @@ protocol StripeObject: Sendable {
     /// Seconds since 1970.
     var created: Int64 { get }
     var json: JSONValue { get }
+    /// The object under which it is listed, from its creation on; by default none.
+    var owner: String? { get }
+}
+
+extension StripeObject {
+    var owner: String? { nil }
 }
 
 /// The objects of one kind, in the order of their creation.
 struct StripeTable<Object: StripeObject>: Sendable {
     private(set) var all: [Object] = []
     private var places: [String: Int] = [:]
+    private var owned: [String: [Int]] = [:]
+
+    func all(of owner: String) -> [Object] { owned[owner, default: []].map { all[$0] } }
 
     subscript(id: String) -> Object? { places[id].map { all[$0] } }
 
@@ -22,6 +31,7 @@ struct StripeTable<Object: StripeObject>: Sendable {
             all[place] = object
         } else {
             places[object.id] = all.count
+            if let owner = object.owner { owned[owner, default: []].append(all.count) }
             all.append(object)
         }
     }
@@ -31,8 +41,13 @@ struct StripeTable<Object: StripeObject>: Sendable {
         _ url: String, _ form: inout StripeForm, where isListed: (Object) -> Bool
     ) throws(StripeError) -> JSONValue {
         let limit = Int(try form.integer("limit", in: 1...100) ?? 10)
-        let since = try form.integer("created[gte]", in: 0...Int64.max) ?? 0
-        let until = try form.integer("created[lt]", in: 0...Int64.max) ?? Int64.max
+        let times = 0...Int64.max - 1
+        let since = max(
+            try form.integer("created[gte]", in: times) ?? 0,
+            try form.integer("created[gt]", in: times).map { $0 + 1 } ?? 0)
+        let until = min(
+            try form.integer("created[lt]", in: times) ?? .max,
+            try form.integer("created[lte]", in: times).map { $0 + 1 } ?? .max)
         let (after, before) = (form.text("starting_after"), form.text("ending_before"))
         guard after == nil || before == nil else { throw .invalid("ending_before") }
         try form.finish()
@@ -67,7 +82,6 @@ struct StripeBook: Sendable {
     var intents = StripeTable<StripeIntent>()
     var charges = StripeTable<StripeCharge>()
     var sessions = StripeTable<StripeSession>()
-    var customers = StripeTable<StripeCustomer>()
     var cards = StripeTable<StripeCard>()
     var refunds = StripeTable<StripeRefund>()
     var disputes = StripeTable<StripeDispute>()
@@ -82,6 +96,14 @@ struct StripeBook: Sendable {
     /// The funds that the last close has held back.
     var reserves: [(currency: String, amount: Int64)] = []
 
+    var records: [StripeKind: StripeTable<StripeRecord>] = [:]
+    /// The subscriptions of items, the coupons of discounts, and the secrets of endpoints.
+    var itemOwners: [String: String] = [:]
+    var discountTerms: [String: JSONValue] = [:]
+    var secrets: [String: String] = [:]
+    var billingAgenda = PayerAgenda<StripeBilling.Step>()
+    var stepTime: Int64?
+
     var now: Int64 { turn.now.seconds }
 
     mutating func newID(_ prefix: String) -> String { prefix + turn.token(24) }
@@ -91,25 +113,29 @@ struct StripeBook: Sendable {
         case "pi", "seti": intents[id]?.json
         case "ch", "py": charges[id]?.json
         case "cs": sessions[id]?.json
-        case "cus": customers[id]?.json
-        case "pm": cards[id]?.json
+        case "pm": cards[id]?.json ?? find(.debits, id)
         case "re", "pyr": refunds[id]?.json
         case "du": disputes[id]?.json
         case "txn": transactions[id]?.json
         case "po": payouts[id]?.json
-        default: fixed[id]
+        default: fixed[id] ?? StripeKind.allCases.lazy.compactMap { self[$0][id]?.json }.first
         }
     }
 
     /// Replaces the ids along a path by their objects.
-    func expanding(_ value: JSONValue, _ path: ArraySlice<Substring>) -> JSONValue {
+    ///
+    /// - Parameter kind: of the value, where callers choose ids that another kind may have too.
+    func expanding(_ value: JSONValue, _ path: ArraySlice<Substring>, kind: StripeKind? = nil)
+        -> JSONValue
+    {
         if case .array(let all) = value { return .array(all.map { expanding($0, path) }) }
-        let value = value.text.flatMap(object) ?? value
-        guard let name = path.first, case .object(let members) = value else { return value }
-        return .object(
-            members.map {
-                $0.name == name ? .init($0.name, expanding($0.value, path.dropFirst())) : $0
-            })
+        var value = kind.flatMap { find($0, value.text) } ?? value.text.flatMap(object) ?? value
+        guard let name = path.first else { return value }
+        let member = StripeBillingReads.included(name, in: value, self) ?? value["\(name)"]
+        guard member != .null else { return value }
+        let inner = StripeKind(rawValue: name == "default_price" ? "prices" : "\(name)s")
+        value.set("\(name)", expanding(member, path.dropFirst(), kind: inner))
+        return value
     }
 
     /// The value as it is sent: on demand without nulls, and without members that may be missing.
@@ -130,16 +156,21 @@ struct StripeBook: Sendable {
 
     /// - Parameter previous: the members that have changed, with their old values.
     mutating func notify(_ type: String, _ object: some StripeObject, previous: JSONValue? = nil) {
+        let event = event(type, object.json, previous: previous)
+        turn.notify(account.name, event.bytes)
+        post(event)
+    }
+
+    mutating func event(_ type: String, _ object: JSONValue, previous: JSONValue?) -> JSONValue {
         let id = newID("evt_")
-        var data = [JSONValue.Member("object", shown(object.json))]
+        var data = [JSONValue.Member("object", shown(object))]
         if let previous { data.append(JSONValue.Member("previous_attributes", previous)) }
-        let event: JSONValue = [
+        return [
             "id": .string(id), "object": "event", "api_version": .string(SimulatedStripe.version),
             "created": JSONValue(now), "data": .object(data),
             "livemode": .bool(account.isLive), "pending_webhooks": 1,
             "request": ["id": .null, "idempotency_key": .null], "type": .string(type),
         ]
-        turn.notify(account.name, event.bytes)
     }
 
     /// The caller's reference is the first value of the metadata, by default of the intent's.

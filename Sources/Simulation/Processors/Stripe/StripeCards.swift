@@ -1,21 +1,6 @@
 import Payments
 import WebWire
 
-struct StripeCustomer: StripeObject {
-    let id: String
-    let created: Int64
-    let isLive: Bool
-    var isDeleted = false
-
-    var json: JSONValue {
-        guard !isDeleted else { return ["id": .string(id), "object": "customer", "deleted": true] }
-        return [
-            "id": .string(id), "object": "customer", "created": JSONValue(created),
-            "livemode": .bool(isLive), "metadata": [:],
-        ]
-    }
-}
-
 /// A payment method that is attached to a customer, or was.
 struct StripeCard: StripeObject {
     var saved: SimulatedSavedCard
@@ -25,6 +10,7 @@ struct StripeCard: StripeObject {
     var isSetUp = false
 
     var id: String { saved.id }
+    var owner: String? { saved.customer }
 
     var confirmation: StripeConfirmation {
         StripeConfirmation(
@@ -42,43 +28,14 @@ struct StripeCard: StripeObject {
     }
 }
 
-/// The calls and transitions of customers and their cards.
+/// The calls and transitions of saved cards.
 enum StripeCards {
-    static func createCustomer(
-        _ form: inout StripeForm, _ book: inout StripeBook
-    ) throws(StripeError) -> JSONValue {
-        for name in ["description", "email", "name"] { _ = form.text(name) }
-        _ = try form.metadata()
-        try form.finish()
-        return newCustomer(&book).json
-    }
-
-    /// Stripe documents no event for the cards of a deleted customer, so they have none.
-    static func deleteCustomer(
-        _ id: String, _ form: inout StripeForm, _ book: inout StripeBook
-    ) throws(StripeError) -> JSONValue {
-        try form.finish()
-        guard var customer = book.customers[id], !customer.isDeleted else { throw .missing(id) }
-        book.notify("customer.deleted", customer)
-        customer.isDeleted = true
-        book.customers.put(customer)
-        for var card in book.cards.all where card.saved.customer == id {
-            card.saved.isRemoved = true
-            book.cards.put(card)
-        }
-        return customer.json
-    }
-
     /// Reads the parameter `customer`.
     static func customer(_ form: inout StripeForm, _ book: StripeBook) throws(StripeError)
         -> String?
     {
         guard let id = form.text("customer") else { return nil }
-        guard book.customers[id]?.isDeleted == false else {
-            throw StripeError(
-                400, "No such customer: '\(id)'", code: "resource_missing", param: "customer")
-        }
-        return id
+        return try book.get(.customers, id, param: "customer").id
     }
 
     /// Attaches a test token as a new card. Its issuer is asked, but does not set it up.
@@ -89,6 +46,12 @@ enum StripeCards {
             throw .invalid("customer", code: "parameter_missing")
         }
         try form.finish()
+        return try attach(token, to: customer, &book)
+    }
+
+    static func attach(_ token: String, to customer: String, _ book: inout StripeBook)
+        throws(StripeError) -> JSONValue
+    {
         if let card = book.cards[token] {
             try check(card.confirmation, isOf: customer, book)
             return card.json
@@ -140,7 +103,8 @@ enum StripeCards {
         _ intent: inout StripeIntent, _ used: StripeConfirmation, _ book: inout StripeBook
     ) {
         if intent.session.flatMap({ book.sessions[$0] })?.createsCustomer == true {
-            intent.terms.customer = newCustomer(&book).id
+            let customer = StripeCustomers.new(&book)
+            intent.terms.customer = book.save(customer).id
         }
         let setsUp = intent.terms.futureUsage != nil
         var card = used.method.flatMap { book.cards[$0] }
@@ -162,14 +126,8 @@ enum StripeCards {
         let (event, member) =
             act == .removeCard ? ("detached", "customer") : ("automatically_updated", "card")
         book.notify("payment_method.\(event)", card, previous: [member: old.json[member]])
+        if card.saved.isRemoved { StripeCustomers.forget(card.id, of: card.saved.customer, &book) }
         return true
-    }
-
-    private static func newCustomer(_ book: inout StripeBook) -> StripeCustomer {
-        let customer = StripeCustomer(
-            id: "cus_" + book.turn.token(14), created: book.now, isLive: book.account.isLive)
-        book.customers.put(customer)
-        return customer
     }
 
     private static func save(

@@ -41,8 +41,15 @@ struct StripeForm {
     private(set) var isFinished = false
 
     private static let expandable: Set<Substring> = [
-        "balance_transaction", "charge", "customer", "latest_attempt", "latest_charge",
-        "payment_intent", "payment_method", "setup_intent", "source",
+        "applies_to", "balance_transaction", "charge", "confirmation_secret", "coupon",
+        "currency_options", "customer", "data", "default_payment_method", "default_price",
+        "default_source", "discount", "discounts", "invoice", "invoice_credit_balance",
+        "invoice_settings", "items", "latest_attempt", "latest_charge", "latest_invoice", "lines",
+        "mandate", "payment", "payment_intent", "payment_method", "payments",
+        "pending_setup_intent",
+        "plan", "price", "product", "promotion", "promotion_code", "refunds", "restrictions",
+        "schedule",
+        "setup_intent", "source", "sources", "subscriptions", "tax", "tax_ids", "tiers",
     ]
 
     init(_ request: WebRequest) {
@@ -91,6 +98,12 @@ struct StripeForm {
         return text
     }
 
+    /// Makes these parameters, and a further one, members of a group.
+    mutating func rename(_ names: [String], into group: String, adding pair: (String, String)) {
+        pairs = pairs.map { names.contains($0.name) ? ("\(group)[\($0.name)]", $0.value) : $0 }
+        pairs.append(("\(group)[\(pair.0)]", pair.1))
+    }
+
     func has(group: String) -> Bool { pairs.contains { $0.name.hasPrefix(group + "[") } }
 
     /// The members of `name[…]`, with what stands between the brackets.
@@ -115,8 +128,7 @@ struct StripeForm {
     mutating func expansions() throws(StripeError) -> [[Substring]] {
         let paths = group("expand").map { $0.value.split(separator: ".") }
         for path in paths {
-            guard path.count <= 4,
-                path.drop(while: { $0 == "data" }).allSatisfy(Self.expandable.contains)
+            guard path.count <= 4, path.allSatisfy(Self.expandable.contains)
             else { throw StripeError(400, "This property cannot be expanded.", param: "expand") }
         }
         return paths

@@ -35,6 +35,8 @@ struct StripeIntent: StripeObject {
     var session: String?
     /// The saved card of its approval.
     var method: String?
+    /// Of a setup of debits.
+    var mandate: String?
     var state = State.open(lastError: .null)
     /// The latest charge, or the latest attempt of a setup.
     var latest: String?
@@ -101,7 +103,7 @@ struct StripeIntent: StripeObject {
         if isSetup {
             let setup: JSONValue = [
                 "last_setup_error": lastError, "latest_attempt": JSONValue(latest),
-                "usage": JSONValue(terms.futureUsage),
+                "mandate": JSONValue(mandate), "usage": JSONValue(terms.futureUsage),
             ]
             return .object(common.members + setup.members)
         }
@@ -175,7 +177,8 @@ struct StripeCharge: StripeObject {
             "amount_captured": JSONValue(captured), "amount_refunded": JSONValue(refunded),
             "balance_transaction": JSONValue(transaction), "billing_details": [:],
             "captured": .bool(transaction != nil), "created": JSONValue(created),
-            "currency": .string(terms.currency), "disputed": .bool(isDisputed),
+            "currency": .string(terms.currency), "customer": JSONValue(terms.customer),
+            "disputed": .bool(isDisputed),
             "livemode": .bool(isLive), "metadata": terms.metadata,
             "paid": .bool(status == .succeeded),
             "payment_intent": .string(intent),

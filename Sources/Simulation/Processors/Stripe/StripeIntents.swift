@@ -66,6 +66,7 @@ enum StripeIntents {
     static func setUp(
         _ form: inout StripeForm, _ book: inout StripeBook
     ) throws(StripeError) -> JSONValue {
+        if let debit = try StripeCustomers.setUpDebit(&form, &book) { return debit }
         let terms = StripeIntent.Terms(
             metadata: try form.metadata(),
             futureUsage: try form.choice("usage", of: usages) ?? "off_session")

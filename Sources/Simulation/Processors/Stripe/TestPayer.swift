@@ -47,9 +47,16 @@ package struct PayerAgenda<Step: Sendable>: Sendable {
     package init() {}
 
     package mutating func add(_ step: Step, after seconds: Int64, _ turn: ProcessorTurn) {
-        let at = turn.clock.advanced(byMilliseconds: seconds * 1000)
-        steps.insert(
-            (at, step), at: steps.lastIndex { $0.at <= at }.map { $0 + 1 } ?? steps.startIndex)
+        add(step, at: turn.clock.advanced(byMilliseconds: seconds * 1000))
+    }
+
+    mutating func add(_ step: Step, at: Timestamp) {
+        var (low, high) = (steps.startIndex, steps.endIndex)
+        while low < high {
+            let middle = (low + high) / 2
+            if steps[middle].at <= at { low = middle + 1 } else { high = middle }
+        }
+        steps.insert((at, step), at: low)
     }
 
     func isDue(_ turn: ProcessorTurn) -> Bool { steps.first.map { $0.at <= turn.clock } == true }
