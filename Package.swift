@@ -311,7 +311,7 @@ let server = layer(
         room(
             "CardFiles",
             [
-                "CardText", "Cluster", "Environment", "Gateway", "Mover", "Moving", "Payments",
+                "CardText", "Cluster", "Environment", "Gateway", "Links", "Payments",
                 "Primitives", "StateStore", "Topology", "Vault",
             ]),
         .target(name: "CDocuments", sources: ["document.c"]),

@@ -123,7 +123,7 @@ public actor Node: LoopActor {
             cluster, interval: environment.archive.map { _ in configuration.backup.interval }
         ) { onNotice(.gateway($0)) }
         let services = ServiceList(
-            configuration, environment, cluster, activity: activity, gate: startGate)
+            configuration, environment, cluster, activity: activity, gate: startGate, cards: cards)
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
             links: configuration.links, connectors: configuration.connectors,

@@ -1,4 +1,5 @@
 import Archive
+import CardFiles
 import Cluster
 import Deliveries
 import Gateway
@@ -23,11 +24,13 @@ struct ServiceList: ServiceSource {
     private let further: @Sendable (ShardGateway) -> [any ShardService]
     /// Nil without a destination for backups.
     private let archive: NodeArchiver?
+    private let cards: NodeCards
 
     init(
         _ configuration: NodeConfiguration, _ environment: NodeEnvironment, _ cluster: ClusterNode,
-        activity: MerchantActivity, gate: StartGate
+        activity: MerchantActivity, gate: StartGate, cards: NodeCards
     ) {
+        self.cards = cards
         webhooks = environment.webhooks.map {
             WebhookParts(sender: $0, render: EventRendering.body, activity: activity)
         }
@@ -59,6 +62,7 @@ struct ServiceList: ServiceSource {
             PrivacyService(shard),
             NoticeService(shard),
             StoredCardService(shard),
+            CardFileService(shard, vault: cards),
             Treasury(shard, exchange: exchange),
             webhooks.map { DeliveryService(shard, parts: $0) },
         ]

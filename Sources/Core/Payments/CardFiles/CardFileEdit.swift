@@ -105,6 +105,7 @@ public enum CardFileRefusal: UInt8, Error, Sendable, CaseIterable {
     case keyExists = 0
     case noKey, notApproved, approvalChanged, otherFingerprint, incomplete, spent
     case notAnApprover, exportIsOff, merchantClosed, shardClosed, numbersOff, unreadableSeal
+    case archiveIsAway
 
     public var message: String {
         switch self {
@@ -128,8 +129,10 @@ public enum CardFileRefusal: UInt8, Error, Sendable, CaseIterable {
             "Card exports are off. Turn them on with sunny cluster flags set card_export on."
         case .merchantClosed: "The merchant is closed."
         case .shardClosed: "The cluster was restored, and is not open yet."
+        case .archiveIsAway:
+            "The backups' destination does not answer, so a restore could bring the approval back."
         case .numbersOff: "The cluster takes no card numbers (card_numbers: false)."
-        case .unreadableSeal: "The vault cannot open a sealed number. See sunny vault status."
+        case .unreadableSeal: "The vault cannot open a sealed number. Check the nodes' keys."
         }
     }
 }

@@ -116,7 +116,7 @@ public struct PaymentMethod: Hashable, Sendable {
     public private(set) var version: UInt64 = 1
     public private(set) var owner: Owner
     /// The network's id of the transaction with which the card was set up for later payments.
-    public private(set) var networkTransactionID: String?
+    public package(set) var networkTransactionID: String?
     /// Like the sealed number it changes without a new version, as debits are decided in another
     /// lane. From version 12 of the cluster on.
     public package(set) var mandate: MandateState?
@@ -193,6 +193,8 @@ public struct PaymentMethod: Hashable, Sendable {
 
     /// This version with the parts that may have changed in the stored one since it was decided.
     public func replacing(_ stored: PaymentMethod) -> PaymentMethod {
+        // Nothing has debited or resealed it, and this version may bring its IBAN.
+        if stored.lacksAccountNumber { return self }
         // A card by reference gets and loses its number with a version.
         var copy =
             isByReference || stored.isByReference ? self : with(sealedCard: stored.sealedCard)
@@ -203,6 +205,22 @@ public struct PaymentMethod: Hashable, Sendable {
     }
 
     private var isByReference: Bool { reference != nil && !instrument.hasSealedNumber }
+
+    /// Whether it is a SEPA method that was copied from a processor, and waits for its IBAN. Only
+    /// the shard can tell, as answers have no sealed numbers.
+    public var lacksAccountNumber: Bool {
+        instrument.kind == .sepaDebit && sealedCard.isEmpty && id.stem.text.hasSuffix(Alias.mark)
+            && self != erased
+    }
+
+    /// The next version of such a method; nil for another, and for another account.
+    public func adding(_ account: BankAccountFacts, sealedCard: [UInt8]) -> PaymentMethod? {
+        guard lacksAccountNumber, account.lastFour == instrument.lastFour else { return nil }
+        var next = self
+        next.version += 1
+        (next.instrument, next.sealedCard) = (.regional(.sepaDebit(account)), sealedCard)
+        return next
+    }
 
     /// The next version of a card, with other facts.
     func changing(to card: CardFacts, sealedCard: [UInt8]) -> PaymentMethod {

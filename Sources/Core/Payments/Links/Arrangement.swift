@@ -80,7 +80,7 @@ public struct ProcessorFacts: Hashable, Sendable {
         self.networkTransactionID = networkTransactionID.flatMap { Self.isWord($0) ? $0 : nil }
     }
 
-    static func isWord(_ text: String) -> Bool {
+    package static func isWord(_ text: String) -> Bool {
         (1...byteCountMax).contains(text.utf8.count)
             && text.utf8.allSatisfy { Base62.value(of: $0) != nil || $0 == 0x2D || $0 == 0x5F }
     }

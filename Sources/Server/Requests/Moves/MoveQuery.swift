@@ -77,10 +77,20 @@ extension MerchantMode {
 
     /// The stem of an imported object and of its alias. It needs no read, and is the same in every
     /// run and in a restored cluster. The mark is last, as renewals' ids copy a stem's beginning.
+    ///
+    /// Stripe's ids begin with their time, long ones behind a digit. Two such characters follow the
+    /// slot, so that the rows of a list or a file in that order share their pages.
     public func stem(ofImported foreign: String) -> IdentifierStem {
-        let start = stem(of: "imported:\(foreign)").text.utf8.dropLast(Alias.mark.utf8.count)
-        guard let stem = IdentifierStem(utf8: Array(start) + Alias.mark.utf8) else {
-            preconditionFailure("a stem with another end is no stem")
+        var characters = Array(stem(of: "imported:\(foreign)").text.utf8)
+        characters.replaceSubrange(
+            (characters.count - Alias.mark.utf8.count)..., with: Alias.mark.utf8)
+        let body = foreign.utf8.drop { $0 != UInt8(ascii: "_") }.dropFirst()
+        for (place, byte) in body.dropFirst(body.count > 14 ? 1 : 0).prefix(2).enumerated()
+        where Base62.value(of: byte) != nil {
+            characters[3 + place] = byte
+        }
+        guard let stem = IdentifierStem(utf8: characters) else {
+            preconditionFailure("a stem with other digits of base 62 is no stem")
         }
         return stem
     }

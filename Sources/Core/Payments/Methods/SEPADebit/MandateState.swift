@@ -29,9 +29,7 @@ public final class MandateState: Hashable, Sendable {
         else { return old }
         var state = old ?? MandateState(used, amount: payment.terms.amount)
         if attempt.hold != nil, state.mandate.formerCreditor != nil {
-            var amended = state.mandate
-            amended.formerCreditor = nil
-            state = MandateState(amended, amount: state.amount, hasEnded: state.hasEnded)
+            state = state.with(formerCreditor: nil)
         }
         let final: [Decline.Reason?] = [.accountClosed, .debitNotAuthorized, .invalidAccount]
         let ends =
@@ -40,6 +38,12 @@ public final class MandateState: Hashable, Sendable {
                 || payment.disputes.contains { $0.reason != .insufficientFunds }
             : attempt.failure != nil || attempt.hold != nil
         return ends ? MandateState(state.mandate, amount: state.amount, hasEnded: true) : state
+    }
+
+    package func with(formerCreditor: String?) -> MandateState {
+        var amended = mandate
+        amended.formerCreditor = formerCreditor
+        return MandateState(amended, amount: amount, hasEnded: hasEnded)
     }
 
     var erased: MandateState { MandateState(mandate.erased, amount: amount, hasEnded: true) }

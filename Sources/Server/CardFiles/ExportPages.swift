@@ -1,0 +1,90 @@
+import CardText
+import Cluster
+import Gateway
+import Links
+import Payments
+import Primitives
+import StateStore
+
+/// Reads the methods of an owner's customers in the order of their ids. Their numbers stay sealed,
+/// and nothing that payments need leaves the replica's memory. Loop only.
+struct ExportPages: Sendable {
+    let shard: ShardGateway
+    let owner: MerchantMode
+
+    /// A page ends behind this size, well within a frame between nodes.
+    private static let byteCountMax = 1 << 20
+
+    /// Nil when the node ends.
+    func page(of part: ExportPart, after last: String?) async -> ExportPage? {
+        let (replica, owner, start) = (shard.replica, owner, owner.slotText)
+        let read = await replica.page(.method, after: last ?? start) { rows, next in
+            let own = rows.compactMap(\.method).filter {
+                $0.header.owner == owner && $0.customer != nil
+                    && ($0.instrument.kind == .sepaDebit) == (part == .mandates)
+            }
+            return (own.sorted { $0.id < $1.id }, next?.hasPrefix(start) == true ? next : nil)
+        }
+        guard let (methods, next) = read else { return nil }
+        let customers = methods.compactMap { $0.customer?.stem }
+        let marked = (customers + methods.map(\.id.stem)).filter { $0.text.hasSuffix(Alias.mark) }
+        let ids = customers.map { RecordID(.customer, $0) } + marked.map { RecordID(.alias, $0) }
+        let (group, creditor) = (replica.group, CommandContext(shard, of: owner).offer.creditor)
+        return await replica.read(ids.map { .record($0, in: group) }) { rows in
+            var page = Self.page(of: methods, creditor: creditor) { id in
+                rows[.record(id, in: group)]?.record.flatMap { $0.owner == owner ? $0 : nil }
+            }
+            page.next = page.next ?? next
+            return page
+        }
+    }
+
+    private static func page(
+        of methods: [PaymentMethod], creditor: Creditor?, _ record: (RecordID) -> MerchantRecord?
+    ) -> ExportPage {
+        func foreign(_ stem: IdentifierStem) -> String? {
+            record(RecordID(.alias, stem)).flatMap { Alias(record: $0) }?.foreign
+        }
+        var (page, byteCount) = (ExportPage(), 0)
+        for method in methods {
+            guard let id = method.customer,
+                case .customer(let found)? = record(RecordID(.customer, id.stem)),
+                let details = found.details
+            else { continue }
+            let customer = foreign(id.stem) ?? "\(id)"
+            let name = foreign(method.id.stem) ?? "\(method.id)"
+            do {
+                let row = FileRow(
+                    line: 0, customer: customer, method: name,
+                    isDefault: details.defaultMethod == method.id, contact: details.contact,
+                    billing: method.billing, description: details.description,
+                    metadata: details.metadata, kind: try kind(of: method, creditor: creditor))
+                page.rows.append(
+                    SealedRow(row: row, sealed: method.sealedCard, sealedFor: method.id))
+                byteCount += row.encoded.count + method.sealedCard.count
+            } catch {
+                page.leftOut.append(LeftOutMethod(customer: customer, method: name, reason: error))
+            }
+            if byteCount >= byteCountMax {
+                page.next = method.id.stem.text
+                break
+            }
+        }
+        return page
+    }
+
+    private static func kind(
+        of method: PaymentMethod, creditor: Creditor?
+    ) throws(LeftOutMethod.Reason) -> FileRow.Kind {
+        guard [.card, .sepaDebit].contains(method.instrument.kind) else { throw .otherType }
+        guard !method.sealedCard.isEmpty else { throw .noNumber }
+        if let card = method.instrument.card {
+            return .card(card.expiry, networkID: method.networkTransactionID)
+        }
+        guard method.hasActiveMandate, let mandate = method.mandate?.mandate, mandate.isMultiUse
+        else { throw .noActiveMandate }
+        return .debit(
+            reference: mandate.reference, signed: CivilDay(mandate.accepted),
+            creditor: mandate.formerCreditor ?? creditor?.identifier)
+    }
+}

@@ -1,0 +1,171 @@
+import CardText
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import StateStore
+
+/// A row with its number in clear, for the time of one entry.
+struct OpenRow: Sendable {
+    let row: FileRow
+    let number: SensitiveBytes
+    let instrument: Instrument
+}
+
+/// The record that an id in a file stands for, which need not exist yet.
+struct RowTarget: Sendable {
+    let id: RecordID
+    /// The file's id, where the shop can go on using it.
+    var alias: String?
+    /// The record that has the file's id as its own, if the owner has it.
+    var native: RecordID?
+
+    var aliasID: RecordID? { alias.map { _ in RecordID(.alias, id.stem) } }
+    var records: [RecordID] { [id, aliasID, native].compactMap { $0 } }
+}
+
+/// A row with its customer and its method.
+struct PlacedRow: Sendable {
+    let open: OpenRow
+    var customer: RowTarget
+    var method: RowTarget
+}
+
+/// Finds the customers and methods of rows. Those that are new get derived ids, so that a second
+/// import finds them. Loop only.
+struct RowFinder: Sendable {
+    private let replica: Replica<GatewayMachine>
+    private let vault: any CardFileVault
+    private let owner: MerchantMode
+    /// Nil until it is needed. Without such cards a row costs no search.
+    private var mayHaveReferences: Bool?
+
+    init(_ replica: Replica<GatewayMachine>, _ vault: any CardFileVault, of owner: MerchantMode) {
+        (self.replica, self.vault, self.owner) = (replica, vault, owner)
+    }
+
+    mutating func place(_ rows: [Result<OpenRow, RowRefusal>]) async -> [Result<
+        PlacedRow, RowRefusal
+    >] {
+        let named = rows.map { $0.map { name($0) } }
+        let ids = named.compactMap { try? $0.get() }.flatMap {
+            $0.customer.records + $0.method.records
+        }
+        await replica.prefetch(ids.map { .record($0, in: replica.group) })
+        var placed: [Result<PlacedRow, RowRefusal>] = []
+        for row in named {
+            do throws(RowRefusal) { placed.append(.success(try await find(row.get()))) } catch {
+                placed.append(.failure(error))
+            }
+        }
+        return placed
+    }
+
+    func hasSameNumber(_ method: PaymentMethod, _ row: OpenRow) -> Bool {
+        guard !method.sealedCard.isEmpty else { return false }
+        if method.instrument.fingerprint == row.instrument.fingerprint { return true }
+        // A card that has gained its number keeps its processor's fingerprint.
+        let number = vault.open(method.sealedCard, as: method.id, of: owner.merchant)
+        return number?.read { own in row.number.read { own.elementsEqual($0) } } ?? false
+    }
+
+    // MARK: By id
+
+    private func name(_ open: OpenRow) -> PlacedRow {
+        let row = open.row
+        let method =
+            row.method.map { target($0, .method, prefixes: ["pm_", "card_", "src_"]) }
+            ?? RowTarget(
+                id: RecordID(
+                    .method,
+                    owner.stem(of: "file number:\(open.instrument.fingerprint):\(row.customer)")))
+        return PlacedRow(
+            open: open, customer: target(row.customer, .customer, prefixes: ["cus_"]),
+            method: method)
+    }
+
+    private func target(_ id: String, _ kind: RecordKind, prefixes: [String]) -> RowTarget {
+        let rest = prefixes.first(where: id.hasPrefix).map { id.dropFirst($0.count) }
+        let native = rest.flatMap { IdentifierStem($0) }
+        if rest != nil, native == nil, ProcessorFacts.isWord(id), !id.hasPrefix("pm_card_") {
+            return RowTarget(id: RecordID(kind, owner.stem(ofImported: id)), alias: id)
+        }
+        return RowTarget(
+            id: RecordID(kind, owner.stem(of: "file \(kind.rawValue):\(id)")),
+            native: native.map { RecordID(kind, $0) })
+    }
+
+    private func resolved(_ target: RowTarget) async -> RowTarget {
+        guard let native = target.native, await replica.record(native)?.owner == owner else {
+            return RowTarget(id: target.id, alias: target.alias)
+        }
+        return RowTarget(id: native)
+    }
+
+    private mutating func find(_ named: PlacedRow) async throws(RowRefusal) -> PlacedRow {
+        var row = named
+        row.customer = await resolved(named.customer)
+        row.method = await resolved(named.method)
+        for id in row.method.records where await replica.record(id) != nil { return row }
+        guard let card = row.open.instrument.card else { return row }
+        if let found = try await search(card, row) {
+            row.method = RowTarget(id: RecordID(.method, found.stem))
+        }
+        return row
+    }
+
+    // MARK: By search
+
+    /// The card that has the row's ids at its processor, or else the customer's only one that fits.
+    private mutating func search(
+        _ card: CardFacts, _ row: PlacedRow
+    ) async throws(RowRefusal) -> PaymentMethodID? {
+        let file = row.open.row
+        if let id = file.method {
+            guard await hasReferences() else { return nil }
+            if let name = StoredCardName(customer: file.customer, method: id) {
+                for entry in await replica.storedCards(named: name) where entry.owner == owner {
+                    return entry.method
+                }
+            }
+        }
+        guard await replica.record(row.customer.id) != nil else { return nil }
+        let list = objectOwner(
+            owner.merchant, isLive: owner.isLive, of: CustomerID(stem: row.customer.id.stem))
+        let query = AggregateQuery(
+            group: replica.group, kind: .method, owner: list, limit: AggregateQuery.limitMax)
+        let fitting = await replica.list(query).compactMap(\.method).filter { method in
+            guard let own = method.instrument.card, own.brand == card.brand,
+                own.lastFour == card.lastFour
+            else { return false }
+            guard file.method != nil else { return true }
+            // Two ids that the shop goes on using are two objects, also for the same number.
+            let isOther = row.method.alias != nil && method.id.stem.text.hasSuffix(Alias.mark)
+            return method.reference != nil && own.expiry == card.expiry && !isOther
+        }
+        if let same = fitting.first(where: { hasSameNumber($0, row.open) }) { return same.id }
+        let waiting = fitting.filter { $0.reference != nil && $0.sealedCard.isEmpty }
+        guard waiting.count <= 1 else { throw .ambiguous }
+        return waiting.first?.id
+    }
+
+    private mutating func hasReferences() async -> Bool {
+        if let mayHaveReferences { return mayHaveReferences }
+        let (owner, start) = (owner, owner.slotText)
+        let found = await replica.page(AggregateKind(RecordKind.storedCard), after: start) {
+            rows, next in
+            next?.hasPrefix(start) == true || rows.contains { $0.record?.owner == owner }
+        }
+        mayHaveReferences = found
+        return found ?? true
+    }
+}
+
+extension MerchantMode {
+    /// The beginning of all its stems, which sorts before them.
+    var slotText: String { String(merchant.stem.text.prefix(3)) }
+}
+
+extension GatewayAggregate {
+    var method: PaymentMethod? { if case .method(let method) = self { method } else { nil } }
+}
