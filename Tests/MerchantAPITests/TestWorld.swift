@@ -99,6 +99,8 @@ final class ScriptedGateway: MerchantGateway {
     func answer(
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply {
+        // This merchant has imported nothing.
+        if case .move(.resolve) = query { return .move(.resolved([], hasMove: false)) }
         let isolation: (any Actor)? = #isolation
         return state.withLock {
             $0.queries.append(query)

@@ -419,7 +419,7 @@ package actor DeliveryService: DeliveryRole {
         _ event: MerchantEvent, _ one: DeliveryProgress.Waiting, to endpoint: WebhookEndpoint,
         _ access: KeyAccess
     ) async -> WebhookAnswer {
-        let body = parts.render(event, APIVersion(endpoint.apiVersion), access)
+        let body = await body(of: event, for: endpoint, access)
         let now = shard.clock.nextStamp()
         func post(_ body: [UInt8], _ headers: [(name: String, value: String)]) async
             -> WebhookAnswer
@@ -464,6 +464,19 @@ package actor DeliveryService: DeliveryRole {
         default: break
         }
         return await post(body, headers)
+    }
+
+    /// With the ids that its merchant has imported.
+    private func body(
+        of event: MerchantEvent, for endpoint: WebhookEndpoint, _ access: KeyAccess
+    ) async -> [UInt8] {
+        let body = parts.render(event, APIVersion(endpoint.apiVersion), access)
+        guard let shown = ShownIDs(in: body) else { return body }
+        let owner = MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive)
+        let names = await ImportedNames(of: owner, for: shown.ids.map(\.stem)) {
+            await shard.replica.stored($0)
+        }
+        return shown.json(with: names)
     }
 
     /// Posts an event of a payment as a part of that payment's trace.

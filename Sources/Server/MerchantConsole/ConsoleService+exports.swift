@@ -193,6 +193,9 @@ extension ConsoleService {
         ]
         if cursor == nil { part.csv.header(export.columns + (part.csv.showsRates ? rates : [])) }
         let next = try await part.fill(after: cursor, from: from, through: through)
+        let owner = MerchantMode(merchant: user.merchant, isLive: call.isLive)
+        part.csv.show(
+            try await service.api.names(of: part.csv.markedIDs, for: owner, by: call.deadline))
         try await service.log(
             user.member, "export.\(export.rawValue)", isLive: call.isLive, "\(part.rowCount) rows",
             call)
@@ -208,7 +211,7 @@ extension CSVWriter {
         _ id: String, _ created: Timestamp, _ rest: (inout CSVWriter) -> Void,
         last: (inout CSVWriter) -> Void = { _ in }
     ) -> String {
-        text(id)
+        self.id(id)
         time(created)
         rest(&self)
         localTime(created)
@@ -233,11 +236,9 @@ extension CSVWriter {
             csv.amounts(
                 [payment.shownAmount, payment.amountReceived, payment.amountRefunded],
                 terms.amount.currency)
-            csv.texts(
-                payment.statusName.word,
-                method.map { $0.instrument.label(separator: " ") },
-                terms.details.customer?.description, terms.receiptEmail ?? method?.billing.email,
-                terms.description)
+            csv.texts(payment.statusName.word, method.map { $0.instrument.label(separator: " ") })
+            csv.id(terms.details.customer?.description)
+            csv.texts(terms.receiptEmail ?? method?.billing.email, terms.description)
             csv.metadata(terms.metadata)
         }
     }

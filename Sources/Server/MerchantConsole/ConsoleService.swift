@@ -147,7 +147,14 @@ package actor ConsoleService {
                 throw .forbidden("Sign in again to make this change.", code: "sign_in_again")
             }
             try call.readParameters()
-            return try await handler(self, user, &call)
+            let response = try await handler(self, user, &call)
+            guard response.headers.contains(where: { $0 == ("Content-Type", "application/json") }),
+                let shown = ShownIDs(in: response.body)
+            else { return response }
+            let owner = MerchantMode(merchant: user.merchant, isLive: call.isLive)
+            let names = try await api.names(of: shown.ids, for: owner, by: call.deadline)
+            return APIResponse(
+                status: response.status, headers: response.headers, body: shown.json(with: names))
         }
     }
 

@@ -15,8 +15,11 @@ enum RowLookups {
     private static func customerNames(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
-        let ids = try call.listedIDs().compactMap { CustomerID($0) }
         let isLive = call.isLive
+        let owner = MerchantMode(merchant: user.merchant, isLive: isLive)
+        let ids = try call.listedIDs().map {
+            CustomerID($0) ?? CustomerID(stem: owner.stem(ofImported: $0))
+        }
         let customers = try await service.records(
             ids.map { RecordID(.customer, $0.stem) }, of: user.merchant, call
         ).compactMap { Customer(record: $0) }.filter { $0.isLive == isLive && $0.details != nil }

@@ -20,12 +20,13 @@ private struct HoldOptions: ParsableArguments {
     @Option(help: "The name of the legal matter: letters, digits, - and _.")
     var matter: String
 
+    @OptionGroup var owner: ImportedIDOption
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    func send(_ change: HoldInput.Action) throws(CommandFailure) {
+    func send(_ change: HoldInput.Action) throws {
         let answer = try node.change(
-            change, HoldInput(id: id, matter: matter),
+            change, HoldInput(id: try owner.native(id), matter: matter),
             remedy: "sunny compliance holds list shows the holds")
         output.tell(["result": answer.line], answer.line, warning: answer.warning)
     }

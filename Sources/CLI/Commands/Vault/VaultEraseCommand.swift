@@ -28,6 +28,7 @@ struct VaultEraseCommand: ParsableCommand {
     @Option(help: "How long to wait for open payments.")
     var timeout = DurationArgument.seconds(60)
 
+    @OptionGroup var owner: ImportedIDOption
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
@@ -35,7 +36,7 @@ struct VaultEraseCommand: ParsableCommand {
     private static let pauseSeconds: UInt32 = 5
 
     func validate() throws {
-        guard ErasureSubject(id) != nil else {
+        guard ErasureSubject(try owner.native(id)) != nil else {
             throw ValidationError(
                 "name a customer, cus_…, a payment method, pm_…, or a checkout session, cs_…")
         }
@@ -43,8 +44,9 @@ struct VaultEraseCommand: ParsableCommand {
 
     func run() throws {
         let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
+        let input = ErasureInput(id: try owner.native(id))
         while true {
-            let answer: ErasureAnswer = try node.askVault(.erase, ErasureInput(id: id))
+            let answer: ErasureAnswer = try node.askVault(.erase, input)
             let open = answer.open.joined(separator: ", ")
             switch answer.state {
             case .erased: return output.tell(answer, Self.text(answer))

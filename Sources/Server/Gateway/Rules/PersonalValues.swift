@@ -109,6 +109,8 @@ package struct PersonalValue: Hashable, Sendable {
     package let text: String
     let identifies: Bool
 
+    package static func id(_ text: String) -> Self { Self(text: text, identifies: true) }
+
     /// A city or an article in a list of strings is about many payers, and one payer's erasure must
     /// not take it out of the merchant's rules.
     package func namesPerson(in list: ValueList.ItemType) -> Bool {

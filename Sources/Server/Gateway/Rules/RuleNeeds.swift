@@ -47,6 +47,8 @@ struct RuleSources: Sendable {
         }
         // Last, so that `email(of:)` finds the customer in memory.
         if needs.customer, let id = payment.terms.details.customer {
+            let alias: Alias? = id.stem.isMarked ? await replica.stored(id.stem) : nil
+            records.importedCustomer = alias?.foreign
             records.customerMetadata = await replica.customer(id)?.header.metadata ?? []
         }
         return records

@@ -43,6 +43,10 @@ struct ReportWalk: Sendable {
     mutating func next() async -> [UInt8]? {
         if !stretch.isEmpty {
             guard await readPage() else { return nil }
+            let names = await ImportedNames(of: run.owner, for: sheet.markedIDs.map(\.stem)) {
+                [replica] in await replica.stored($0)
+            }
+            sheet.show(names)
             return sheet.takeBytes()
         }
         if let payout, unexplained != 0 { sheet.add(ReportItem(carried: unexplained, by: payout)) }

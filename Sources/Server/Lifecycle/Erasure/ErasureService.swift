@@ -126,8 +126,12 @@ package actor ErasureService: AnsweringService {
     /// ends before.
     func survey(_ scope: inout ErasureScope, of owner: MerchantMode) async -> ErasureScope.Findings?
     {
+        // A merchant's lists have an imported customer under the imported id.
+        let stems = scope.customers.map(\.stem).sorted()
+        let names = await ImportedNames(of: owner, for: stems) { await replica.stored($0) }
+        let imported = stems.compactMap { names[$0] }.map(PersonalValue.id)
         while let findings = await search(scope) {
-            let items = await shard.lists.items(with: findings.values, of: owner)
+            let items = await shard.lists.items(with: findings.values.union(imported), of: owner)
             let found = findings.objects.union(items)
             if found.isSubset(of: scope.objects) { return findings }
             scope.objects.formUnion(found)

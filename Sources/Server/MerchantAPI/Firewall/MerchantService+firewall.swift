@@ -3,7 +3,7 @@ import Payments
 extension Page {
     func exposure(at path: String) -> Exposure {
         switch self {
-        case .notice, .processor, .challenge: .exempt
+        case .notice, .relay, .processor, .challenge: .exempt
         case .asset, .script: .file
         case .oauth, .device: .guarded
         case .description, .reference, .logo, .receipt: .open

@@ -50,7 +50,7 @@ package struct APIRoute: Sendable {
     package private(set) var urgency: Urgency
     /// The name of the route in metrics and logs, without ids.
     package let template: String
-    private let segments: [String]
+    let segments: [String]
 
     private init(
         _ method: String, _ address: String, _ answer: ObjectSchema, _ handler: Handler,
@@ -174,9 +174,9 @@ package struct APIRoute: Sendable {
 package struct RouteMatch: Sendable {
     package let route: APIRoute
     /// Empty without one.
-    let id: String
+    var id: String
     /// The second id, of an object that belongs to the first; empty without one.
-    let part: String
+    var part: String
 
     /// Nil for an unknown address.
     ///

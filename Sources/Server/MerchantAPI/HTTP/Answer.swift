@@ -42,6 +42,12 @@ package struct Answer: Sendable {
         contentType = "application/octet-stream"
     }
 
+    /// The answer of another server.
+    init(status: Int, json: [UInt8]) {
+        self.status = status
+        body = json
+    }
+
     package init(_ error: APIError, for viewer: Viewer = .stranger) {
         status = error.status
         errorCode = error.code

@@ -16,6 +16,8 @@ package struct Exchange: Sendable {
     var fault: OrderedFault?
     /// Nil until the caller is known.
     var merchant: MerchantID?
+    /// Nil until the request has passed the checks and limits.
+    var admitted: MerchantMode?
     /// The mode and the key for the merchant's request log; nil for a request that stays out of it.
     var logged: (isLive: Bool, key: String)?
     /// Of its idempotency key in `BegunKeys`, once it is admitted.

@@ -8,7 +8,7 @@ package import Telemetry
 /// The merchants' API: takes requests, and answers each of them, whatever it holds.
 ///
 /// Lives on the node's loop like the shards that it calls. It keeps nothing between requests but
-/// its directory, its counters and merchants' request logs.
+/// its directory, its caches, its counters and merchants' request logs.
 public actor MerchantService {
     package nonisolated let loop: any NodeLoop
     package nonisolated let gateway: any MerchantGateway
@@ -39,6 +39,7 @@ public actor MerchantService {
     /// Those that were taken out of `unpaidSessions` when their payer saw the success.
     var paidSessions = PeriodCounter<SessionID>(period: .seconds(3600))
     var codeGuesses = CodeGuesses()
+    var knownNames = KnownNames()
     /// Requests to the payment page. They need no key, and so have a bound of their own.
     var visitsInFlight = 0
     private var counters = RequestCounters()
@@ -143,10 +144,22 @@ public actor MerchantService {
         guard requestsInFlight < limits.requestsInFlightMax else { return Answer(.overloaded) }
         requestsInFlight += 1
         defer { requestsInFlight -= 1 }
+        var answer: Answer
         do throws(APIError) {
-            return try await serve(&exchange, in: version)
+            answer = try await serve(&exchange, in: version)
         } catch {
-            return exchange.merchant == nil ? await turnAway(&exchange, for: error) : Answer(error)
+            answer =
+                exchange.merchant == nil ? await turnAway(&exchange, for: error) : Answer(error)
+        }
+        guard let owner = exchange.admitted, answer.contentType == "application/json",
+            let shown = ShownIDs(in: answer.body)
+        else { return answer }
+        do throws(APIError) {
+            answer.body = shown.json(
+                with: try await names(of: shown.ids, for: owner, by: exchange.deadline))
+            return answer
+        } catch {
+            return Answer(error)
         }
     }
 
@@ -201,20 +214,28 @@ public actor MerchantService {
         exchange.timeline?.addWait(
             "receive and authenticate", from: request.receivedAt, to: loop.now)
         try await passFirewall(&exchange, of: caller)
-        guard let match = exchange.match else { throw RequestPath.unrecognized(request) }
+        guard var match = exchange.match else { throw RequestPath.unrecognized(request) }
         for check in checks.ofRoutes { try check.run(self, caller, match.route, &exchange) }
         try await awaitTurn(of: &exchange, match.route.urgency, caller)
         if !caller.isKeyOfAccount { try await confirmOpen(caller, by: exchange.deadline) }
         if let proof = caller.proof {
             try await spend(proof, at: caller.merchant, by: exchange.deadline)
         }
+        exchange.admitted = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
 
+        var parameters = try screenedParameters(of: exchange, for: match.route)
+        let ids = IncomingIDs(match, parameters, of: caller.merchant)
+        if !ids.foreign.isEmpty,
+            let passed = try await resolve(ids, in: &match, &parameters, by: caller, exchange)
+        {
+            return passed
+        }
         let subject = RequestFingerprint.Subject(
             caller: caller, method: request.method, segments: segments)
         switch match.route.handler {
         case .upload: return try await upload(exchange, subject)
         case .query(let answer):
-            var call = try await call(match, by: caller, exchange)
+            var call = try await call(match, parameters, by: caller, exchange)
             // The console's reading makes nothing, as its audit log would not have it.
             guard request.member == nil,
                 let draft = try match.route.testObject?(call.id, context(of: exchange, by: caller))
@@ -231,12 +252,12 @@ public actor MerchantService {
             unkeyed.headers.idempotencyKey = nil
             return try await send(draft, subject, call.parameters, call.expansion, unkeyed)
         case .command(let read):
-            var call = try await call(match, by: caller, exchange)
+            var call = try await call(match, parameters, by: caller, exchange)
             let draft = try read(call.id, &call.parameters, context(of: exchange, by: caller))
             call.parameters.wipeSecrets()
             return try await send(draft, subject, call.parameters, call.expansion, exchange)
         case .browser(let handler):
-            let read = try await call(match, by: caller, exchange)
+            let read = try await call(match, parameters, by: caller, exchange)
             var call = BrowserCall(
                 id: read.id, parameters: read.parameters, expansion: read.expansion,
                 reader: read.reader, context: context(of: exchange, by: caller), subject: subject,
@@ -266,14 +287,23 @@ public actor MerchantService {
             origin: exchange.request.origin, version: caller.version, merchant: caller.merchant)
     }
 
-    /// Decodes the form, and the expansions that it asks for.
-    private func call(
-        _ match: RouteMatch, by caller: Caller, _ exchange: Exchange
-    ) async throws(APIError) -> APICall {
-        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
-        var parameters = try exchange.request.parameters()
+    /// Decodes the form. An upload reads its own.
+    private func screenedParameters(
+        of exchange: Exchange, for route: APIRoute
+    ) throws(APIError) -> Parameters {
+        if case .upload = route.handler { return Parameters() }
+        let parameters = try exchange.request.parameters()
         if !limits.takesCardNumbers { try parameters.refuseCardFields() }
         try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
+        return parameters
+    }
+
+    /// Checks the parameters' fates, and reads the expansions that they ask for.
+    private func call(
+        _ match: RouteMatch, _ screened: Parameters, by caller: Caller, _ exchange: Exchange
+    ) async throws(APIError) -> APICall {
+        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
+        var parameters = screened
         parameters.fates = RouteFates.of("\(match.route.method) \(match.route.currentAddress)")
         // A browser's routes read some parameters that those of a secret key refuse.
         if caller.access != .publishable { try parameters.checkFates() }

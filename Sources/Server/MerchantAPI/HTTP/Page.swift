@@ -26,6 +26,8 @@ enum Page {
     case device(DeviceAddress?)
     /// A processor's notification.
     case notice(NoticeAddress?)
+    /// An event from Stripe for a moving merchant.
+    case relay(RelayAddress?)
 
     /// Nil for the address of another thing.
     init?(_ request: APIRequest) {
@@ -71,6 +73,10 @@ enum Page {
         }
         if path.hasPrefix(NoticeAddress.prefix), request.method == "POST" {
             self = .notice(NoticeAddress(path))
+            return
+        }
+        if path.hasPrefix(RelayAddress.prefix), request.method == "POST" {
+            self = .relay(RelayAddress(path))
             return
         }
         if path.hasPrefix(DeviceAddress.prefix), request.method == "POST" {
@@ -132,6 +138,10 @@ extension MerchantService {
                 ?? APIResponse(status: 404, headers: [], body: [])
             count("POST \(NoticeAddress.template)", status: response.status)
             return response
+        case .relay(let address):
+            let status = await relay(request, at: address, deadline)
+            count("POST \(RelayAddress.template)", status: status)
+            return APIResponse(status: status, headers: [], body: [])
         case .reference:
             count("GET \(ReferencePage.root)", status: 200)
             return ReferencePage.response

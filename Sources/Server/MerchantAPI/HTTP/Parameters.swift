@@ -40,7 +40,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     /// Sorted by path.
-    package let entries: [Entry]
+    package private(set) var entries: [Entry]
     private let places: [String: Int]
     private var isRead: [Bool]
     /// Of the parameters that the route does not read.
@@ -99,6 +99,10 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
         else { return nil }
         guard mayBeEmpty || !secret.isEmpty else { throw .empty(name) }
         return secret
+    }
+
+    mutating func replaceValue(at place: Int, with value: String) {
+        entries[place] = Entry(path: entries[place].path, value: value)
     }
 
     /// Overwrites card data. It is not read from the parameters any more.

@@ -117,8 +117,14 @@ enum RadarRoutes {
             else { throw .noSuchCursor("payment_intent", isBefore: false) }
             let customers = try await call.reader.customers(
                 of: rule.condition.readsCustomer ? payments : [])
+            let names = try await call.reader.service.names(
+                of: customers.keys.compactMap { MarkedID($0.description.utf8) },
+                for: MerchantMode(merchant: call.caller.merchant, isLive: call.caller.isLive),
+                by: call.reader.deadline)
             let charges = payments.flatMap { payment in
-                tally.charges(of: payment, payment.terms.details.customer.flatMap { customers[$0] })
+                let id = payment.terms.details.customer
+                return tally.charges(
+                    of: payment, id.flatMap { customers[$0] }, named: id.flatMap { names[$0.stem] })
             }
             try await call.reader.fill(&tally.lists, for: rule.condition, charges.map(\.facts))
             for charge in charges { tally.add(charge, rule.condition) }
@@ -239,7 +245,7 @@ private struct RuleTally {
 
     init(_ atlas: (any AddressAtlas)?) { self.atlas = atlas }
 
-    func charges(of payment: Payment, _ customer: Customer?) -> [Charge] {
+    func charges(of payment: Payment, _ customer: Customer?, named name: String?) -> [Charge] {
         payment.attempts.reversed().filter(\.isCharge).map { attempt in
             let fate: Fate =
                 if attempt.hold == nil {
@@ -252,6 +258,7 @@ private struct RuleTally {
             var facts = ScreenedPayment(
                 attempt, of: payment, customerEmail: customer?.details?.contact.email)
             facts.records.customerMetadata = customer?.header.metadata ?? []
+            facts.records.importedCustomer = name
             facts.locate(in: atlas)
             return Charge(id: payment.chargeID(attempt), fate: fate, facts: facts)
         }

@@ -5,7 +5,7 @@ import Requests
 /// Answers the search routes of payments, charges and records.
 enum SearchResults {
     static func payments(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.searchPage(.payments, "pi_")
+        let page = try await call.parameters.searchPage(.payments, "pi_", by: call.reader)
         guard case .payments(let payments, let hasMore) = try await call.reader.search(page)
         else { throw .unavailable }
         let whole = try await call.reader.bringReferences(of: payments, to: call.expansion)
@@ -21,7 +21,7 @@ enum SearchResults {
     }
 
     static func charges(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.searchPage(.charges, "ch_")
+        let page = try await call.parameters.searchPage(.charges, "ch_", by: call.reader)
         guard case .parts(let parts, let hasMore) = try await call.reader.search(page) else {
             throw .unavailable
         }
@@ -63,7 +63,7 @@ enum SearchResults {
     private static func records(
         _ kind: SearchPage.Kind, _ resource: RecordResource, _ call: inout APICall
     ) async throws(APIError) -> Answer {
-        let page = try call.parameters.searchPage(kind, resource.prefix)
+        let page = try await call.parameters.searchPage(kind, resource.prefix, by: call.reader)
         guard case .objects(let records, let hasMore) = try await call.reader.search(page)
         else { throw .unavailable }
         let whole = try await call.reader.bringReferences(
@@ -134,9 +134,9 @@ extension MerchantReader {
 
 extension Parameters {
     fileprivate mutating func searchPage(
-        _ kind: SearchPage.Kind, _ prefix: String
-    ) throws(APIError) -> SearchPage {
-        let query = try SearchText.read(try required("query"), kind)
+        _ kind: SearchPage.Kind, _ prefix: String, by reader: MerchantReader
+    ) async throws(APIError) -> SearchPage {
+        let query = try await SearchText.read(try required("query"), kind, by: reader)
         let limit = try limit()
         let cursor = try text("page").map { (text) throws(APIError) -> SearchPage.Cursor in
             if kind == .charges, let part = PartID(prefix: prefix, text) {

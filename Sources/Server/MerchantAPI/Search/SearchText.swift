@@ -15,11 +15,24 @@ struct SearchText {
     private let kind: SearchPage.Kind
     private let text: [Character]
     private var place = 0
+    private var known: ResolvedIDs?
+    /// The values that are compared with ids.
+    private var ids: [String] = []
 
+    /// The prefixes of the ids that fields have. A `text` finds a payment by that of its method.
+    private static let prefixes: [SearchQuery.Field: String] = [
+        .customer: "cus_", .subscription: "sub_", .text: "pm_",
+    ]
+
+    /// Reads a text with imported ids a second time, when their native ones are known.
     static func read(
-        _ text: String, _ kind: SearchPage.Kind
-    ) throws(APIError) -> SearchQuery {
+        _ text: String, _ kind: SearchPage.Kind, by merchant: MerchantReader
+    ) async throws(APIError) -> SearchQuery {
         var reader = SearchText(kind: kind, text: Array(text))
+        let query = try reader.query()
+        let foreign = reader.ids.filter { !merchant.caller.merchant.hasMade($0) }
+        guard !foreign.isEmpty else { return query }
+        (reader.place, reader.known) = (0, try await ResolvedIDs(foreign, by: merchant))
         return try reader.query()
     }
 
@@ -66,7 +79,13 @@ struct SearchText {
             throw malformed("a field is followed by one of : ~ > >= < <=")
         }
         skipBlanks()
-        let value = try value()
+        var value = try value()
+        if comparison == .equal, let id = value, let prefix = Self.prefixes[field],
+            field != .text || ["pm_", "card_", "src_"].contains(where: { id.hasPrefix($0) })
+        {
+            ids.append(id)
+            value = known?.native(id, prefix: prefix) ?? id
+        }
         switch comparison {
         case .equal, .same: break
         case .contains:

@@ -107,7 +107,9 @@ public struct RuleAttributes: Vocabulary, Sendable {
         text("card_fingerprint", .identifier) { $0.method.instrument.card?.fingerprint },
         text("cardholder_name") { $0.method.billing.name },
         text("charge_description") { $0.terms.description },
-        text("customer", .identifier) { $0.terms.details.customer?.description },
+        text("customer", .identifier) {
+            $0.records.importedCustomer ?? $0.terms.details.customer?.description
+        },
         text("email") { $0.email },
         text("email_domain") { $0.email?.split(separator: "@").last.map(String.init) },
         text("ip_address") { $0.presence.screening?.payer.address },
@@ -268,7 +270,7 @@ extension Condition {
     /// Whether it needs the customer, who may have to be read from the disk.
     public var readsCustomer: Bool {
         let words = attributes.flatMap { RuleAttributes.name(of: $0).split(separator: "_") }
-        return readsCustomerMetadata || words.contains("email")
+        return readsCustomerMetadata || words.contains("email") || reads("customer")
     }
 
     package var origins: [RuleAttributes.Origin] {

@@ -7,6 +7,8 @@ public import Rules
 package struct RuleRecords: Sendable {
     package var lists: [ListedValues] = []
     package var customerMetadata: Metadata = []
+    /// The id by which the merchant knows an imported customer.
+    package var importedCustomer: String?
     package var rates: RateTable?
     /// Nil where they are not known: in a term's first moments, and for a past attempt.
     package var counts: [CardTesting.Source: ChargeCounts]?

@@ -17,6 +17,9 @@ package struct CSVWriter {
     package var zone = ExportZone()
     /// Whether balance transactions end with the columns of a conversion.
     package var showsRates = false
+    /// The cells in `bytes` that may have an imported id in the end.
+    package private(set) var markedIDs: [MarkedID] = []
+    private var markedCells: [Range<Int>] = []
     private var isInRow = false
 
     package init() {}
@@ -42,6 +45,27 @@ package struct CSVWriter {
                 || mayBeginCell && (scalar.properties.isWhitespace || scalar == "\"")
         }
         cell(quoted + "\"")
+    }
+
+    /// The id of a kind that can be imported.
+    package mutating func id(_ id: String?) {
+        let start = bytes.count + (isInRow ? 1 : 0)
+        text(id)
+        guard let marked = id.flatMap({ MarkedID($0.utf8) }) else { return }
+        markedIDs.append(marked)
+        markedCells.append(start..<bytes.count)
+    }
+
+    /// Puts imported ids in the place of `markedIDs`.
+    package mutating func show(_ names: ImportedNames) {
+        var (shown, end) = ([UInt8](), 0)
+        for (cell, id) in zip(markedCells, markedIDs) {
+            var other = CSVWriter()
+            other.text(names[id] ?? id.text)
+            shown += bytes[end..<cell.lowerBound] + other.bytes
+            end = cell.upperBound
+        }
+        (bytes, markedIDs, markedCells) = (shown + bytes[end...], [], [])
     }
 
     /// In major units, such as `10.99`.
@@ -75,7 +99,7 @@ package struct CSVWriter {
     }
 
     mutating func takeBytes() -> [UInt8] {
-        defer { bytes = [] }
+        defer { (bytes, markedIDs, markedCells) = ([], [], []) }
         return bytes
     }
 

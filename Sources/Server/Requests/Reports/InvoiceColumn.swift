@@ -8,7 +8,9 @@ package struct InvoiceColumn: Sendable {
     let write: @Sendable (Invoice, inout CSVWriter) -> Void
 
     package static func named(_ name: String) -> InvoiceColumn? {
-        if let read = texts[name] { return Self { $1.text(read($0)) } }
+        if let read = texts[name] {
+            return name.hasSuffix("_id") ? Self { $1.id(read($0)) } : Self { $1.text(read($0)) }
+        }
         if let read = personalText(name) { return Self(isPersonal: true) { $1.text(read($0)) } }
         if let read = amounts[name] { return Self { $1.amount(read($0), $0.currency) } }
         if let read = times[name] { return Self { $1.localTime(read($0)) } }

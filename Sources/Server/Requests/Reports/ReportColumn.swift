@@ -63,7 +63,9 @@ package struct ReportColumn: Sendable {
     let write: @Sendable (ReportItem, inout CSVWriter) -> Void
 
     package static func named(_ name: String) -> ReportColumn? {
-        if let read = texts[name] { return Self { $1.text(read($0)) } }
+        if let read = texts[name] {
+            return name.hasSuffix("_id") ? Self { $1.id(read($0)) } : Self { $1.text(read($0)) }
+        }
         if let read = personalText(name) { return Self(isPersonal: true) { $1.text(read($0)) } }
         if let read = times[name] { return Self { $1.localTime(read($0)) } }
         if name.hasSuffix("_utc"), let read = times[String(name.dropLast(4))] {

@@ -89,6 +89,8 @@ package struct ReportSheet: Sendable {
         }
     }
 
+    package var markedIDs: [MarkedID] { csv.markedIDs }
+    package mutating func show(_ names: ImportedNames) { csv.show(names) }
     package mutating func takeBytes() -> [UInt8] { csv.takeBytes() }
 
     private mutating func writeBalance(_ groups: [String: Sum], _ currency: Currency) {
