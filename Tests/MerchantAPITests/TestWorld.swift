@@ -67,6 +67,7 @@ final class ScriptedGateway: MerchantGateway {
         var requests: [MerchantRequest] = []
         var queries: [MerchantQuery] = []
         var unisolatedCount = 0
+        var resolveCount = 0
         var commandReply = CommandReply.failure(.unavailable)
         var queryReply = QueryReply.failure(.unavailable)
     }
@@ -83,6 +84,8 @@ final class ScriptedGateway: MerchantGateway {
 
     /// Queries that came from outside any actor, and so from outside the loop.
     var unisolatedCount: Int { state.withLock { $0.unisolatedCount } }
+    /// Queries about foreign ids, which `queries` leaves out.
+    var resolveCount: Int { state.withLock { $0.resolveCount } }
     var requests: [MerchantRequest] { state.withLock { $0.requests } }
     var queries: [MerchantQuery] { state.withLock { $0.queries } }
 
@@ -100,7 +103,10 @@ final class ScriptedGateway: MerchantGateway {
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply {
         // This merchant has imported nothing.
-        if case .move(.resolve) = query { return .move(.resolved([], hasMove: false)) }
+        if case .move(.resolve) = query {
+            state.withLock { $0.resolveCount += 1 }
+            return .move(.resolved([], hasMove: false))
+        }
         let isolation: (any Actor)? = #isolation
         return state.withLock {
             $0.queries.append(query)

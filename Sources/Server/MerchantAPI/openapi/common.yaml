@@ -284,7 +284,7 @@ components:
     SourceParameter:
       description: A token, a stored card or, in test mode, a test card such as `tok_visa`.
       type: string
-      pattern: '^((tok|card|pm)_[0-9a-v]{3}[0-9A-Za-z]{14}|(tok|pm_card)_[0-9A-Za-z_]+)$'
+      pattern: '^((tok|card|pm|src)_[0-9A-Za-z]{14,}|(tok|pm_card)_[0-9A-Za-z_]+)$'
 
     StatementDescriptor:
       description: The whole text on the statement of a payer who uses no card. It needs a letter.

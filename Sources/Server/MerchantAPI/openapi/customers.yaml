@@ -328,7 +328,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/DeletedCustomer"}}
 
   schemas:
-    CustomerId: {type: string, pattern: '^cus_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    CustomerId: {type: string, pattern: '^cus_[0-9A-Za-z]{14,}$'}
 
     CustomerParameter:
       anyOf: [{$ref: "#/components/schemas/CustomerId"}, {type: string, maxLength: 0}]

@@ -88,7 +88,7 @@ components:
             payment_intent_authentication_failure, offline_payment_expired,
             offline_payment_restored, payment_intent_invalid_parameter,
             payment_intent_unexpected_state, processing_error, rate_limit, resource_missing,
-            processor_unavailable,
+            processor_unavailable, billed_at_stripe,
             resource_already_exists, secret_key_required, setup_intent_authentication_failure,
             setup_intent_setup_attempt_expired,
             customer_session_expired, setup_intent_invalid_parameter, setup_intent_unexpected_state,

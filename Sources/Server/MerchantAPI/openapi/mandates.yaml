@@ -26,7 +26,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/Mandate"}}
 
   schemas:
-    MandateId: {type: string, pattern: '^mandate_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    MandateId: {type: string, pattern: '^mandate_[0-9A-Za-z]{14,}$'}
 
     Mandate:
       type: object

@@ -263,7 +263,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/PaymentMethodList"}}
 
   schemas:
-    PaymentMethodId: {type: string, pattern: '^pm_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    PaymentMethodId: {type: string, pattern: '^(pm|card|src)_[0-9A-Za-z]{14,}$'}
     ExpandPaymentMethod: {$ref: "#/components/schemas/Expand"}
     ExpandPaymentMethodList: {$ref: "#/components/schemas/Expand"}
 
@@ -320,7 +320,7 @@ components:
     PaymentMethodParameter:
       description: A payment method or, in test mode, a test card such as `pm_card_visa`.
       type: string
-      pattern: '^pm_([0-9a-v]{3}[0-9A-Za-z]{14}|card_[0-9A-Za-z_]+)$'
+      pattern: '^((pm|card|src)_[0-9A-Za-z]{14,}|pm_card_[0-9A-Za-z_]+)$'
 
     NewMethodType:
       type: string

@@ -149,7 +149,11 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/PriceList"}}
 
   schemas:
-    PriceId: {type: string, pattern: '^price_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    PriceId:
+      description: Begins with `price_`, unless it is the id of an imported plan.
+      type: string
+      minLength: 1
+      maxLength: 255
 
     PriceParameters:
       description: With `unit_amount` or `unit_amount_decimal`, and `product` or `product_data`.

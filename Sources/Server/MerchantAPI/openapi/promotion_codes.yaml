@@ -105,7 +105,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/PromotionCodeList"}}
 
   schemas:
-    PromotionCodeId: {type: string, pattern: '^promo_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    PromotionCodeId: {type: string, pattern: '^promo_[0-9A-Za-z]{14,}$'}
 
     PromotionCodeParameters:
       type: object

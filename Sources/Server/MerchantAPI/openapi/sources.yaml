@@ -89,7 +89,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/DeletedSource"}}
 
   schemas:
-    SourceId: {type: string, pattern: '^card_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    SourceId: {type: string, pattern: '^(card|pm|src)_[0-9A-Za-z]{14,}$'}
 
     Source:
       type: object

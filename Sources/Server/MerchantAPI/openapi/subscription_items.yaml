@@ -138,7 +138,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/DeletedSubscriptionItem"}}
 
   schemas:
-    SubscriptionItemId: {type: string, pattern: '^si_[0-9a-v]{3}[0-9A-Za-z]{14}[0-9]{1,9}$'}
+    SubscriptionItemId: {type: string, pattern: '^si_[0-9A-Za-z]{14,}$'}
 
     NewItemParameter:
       description: With one of `price`, `plan` and `price_data`.

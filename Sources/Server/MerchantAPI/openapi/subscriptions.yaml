@@ -234,7 +234,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/DeletedDiscount"}}
 
   schemas:
-    SubscriptionId: {type: string, pattern: '^sub_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    SubscriptionId: {type: string, pattern: '^sub_[0-9A-Za-z]{14,}$'}
 
     SubscriptionStatus:
       type: string

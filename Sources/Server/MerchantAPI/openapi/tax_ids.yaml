@@ -89,7 +89,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/DeletedTaxId"}}
 
   schemas:
-    TaxIdId: {type: string, pattern: '^txi_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    TaxIdId: {type: string, pattern: '^txi_[0-9A-Za-z]{14,}$'}
 
     TaxId:
       type: object

@@ -93,7 +93,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/TaxRateList"}}
 
   schemas:
-    TaxRateId: {type: string, pattern: '^txr_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    TaxRateId: {type: string, pattern: '^txr_[0-9A-Za-z]{14,}$'}
 
     TaxType:
       type: string

@@ -52,7 +52,7 @@ package struct ImportedNames: Sendable {
         }
     }
 
-    /// Skips the alias of another merchant or mode: a caller's text can bring any id into a message.
+    /// Skips the alias of another merchant or mode: a caller can bring any id into a message.
     package mutating func add(_ alias: Alias) {
         guard alias.owner == owner else { return }
         objects[alias.stem] = alias.foreign

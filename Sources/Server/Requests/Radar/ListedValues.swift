@@ -73,7 +73,11 @@ extension ValueList.ItemType {
         case .country: return Country(code: value.uppercased())?.code
         case .email: return value.dropFirst().dropLast().contains("@") ? value.lowercased() : nil
         case .address: return PayerAddress(value)?.bytes.map { String($0) }.joined(separator: ".")
-        case .customer: return CustomerID(value) == nil ? nil : value
+        case .customer:
+            // An imported id has 14 characters or more behind its prefix.
+            let body = value.utf8.dropFirst(CustomerKind.prefix.utf8.count)
+            let isID = body.count >= 14 && body.allSatisfy { Base62.value(of: $0) != nil }
+            return isID && value.hasPrefix(CustomerKind.prefix) ? value : nil
         }
     }
 
