@@ -140,7 +140,9 @@ def ids(page: Any) -> list[str]:
 
 @pytest.mark.long
 def test_addresses_filters_and_cursors_take_and_show_stripes_ids(world: World) -> None:
-    shop, customer, price = world.shop, world.customer, world.stripe.price
+    shop, customer = world.shop, world.customer
+    price = shop.get(f"subscriptions/{world.moved['id']}")["items"]["data"][0]["price"]["id"]
+    assert price in (world.stripe.price, "gold")
     subscription, item = world.moved["id"], world.moved["items"]["data"][0]["id"]
     for path in [
         *(f"customers/{customer}", f"payment_methods/{world.card}", f"prices/{price}"),
