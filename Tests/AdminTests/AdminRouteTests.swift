@@ -62,6 +62,7 @@ struct AdminRouteTests {
             ("merchants/assign", "merchant_number", "374245455400126"),
             ("merchants/add-key", "digest", card + String(repeating: "ab", count: 24)),
             ("packs/piece", "pack", card),
+            ("cards/approve", "fingerprint", card + String(repeating: "AB", count: 12)),
             ("risk/promote", "model", card),
             ("links/drain", "subject", card),
         ])

@@ -37,7 +37,8 @@ def test_every_change_refuses_a_card_number_in_every_text(demo: Demo) -> None:
 
 def test_a_change_that_needs_an_operator_refuses_other_callers(demo: Demo) -> None:
     rules = {route["path"]: route["rule"] for route in routes(demo)}
-    assert [path for path in rules if rules[path] == "unsigned"] == ["/admin/packs/piece"]
+    unsigned = {path for path in rules if rules[path] == "unsigned"}
+    assert unsigned == {"/admin/cards/piece", "/admin/packs/piece"}
     sections = {path.split("/")[2] for path in rules if rules[path] == "open"}
     assert sections == {"backups", "cluster", "links", "release"}
     for path, rule in rules.items():

@@ -226,7 +226,7 @@ def needed(route: str) -> set[str]:
     method, path = route.split()
     first = path.removeprefix("/v1").split("/")[1]
     builders = {"owner", "admin", "developer"}
-    if first in ("members", "audit", "sso") or (method, first) == ("POST", "moves"):
+    if first in ("members", "audit", "sso", "card_export") or (method, first) == ("POST", "moves"):
         return {"owner", "admin"}
     if first in (
         "keys",

@@ -188,8 +188,8 @@ ALL_ACTIONS = {"Refund", "Respond", "Edit", "Pay out", "Export", "Make a test pa
 @pytest.mark.parametrize(
     ("role", "pages", "actions"),
     [
-        ("owner", f"{FOR_DEVELOPERS}, Team, Audit log", ALL_ACTIONS),
-        ("admin", f"{FOR_DEVELOPERS}, Team, Audit log", ALL_ACTIONS),
+        ("owner", f"{FOR_DEVELOPERS}, Team, Card export, Audit log", ALL_ACTIONS),
+        ("admin", f"{FOR_DEVELOPERS}, Team, Card export, Audit log", ALL_ACTIONS),
         ("developer", FOR_DEVELOPERS, ALL_ACTIONS),
         ("support", f"{FOR_SUPPORT}, Payment methods", {"Refund", "Respond", "Edit"}),
         ("viewer", f"{FOR_ALL}, Payment methods", {"Export"}),

@@ -34,7 +34,8 @@ extension RootCommand {
                     OAuthCommand.self, PaymentsCommand.self, RefundCommand.self,
                     EventsCommand.self, MethodsCommand.self, ProductsCommand.self,
                     PricesCommand.self, PaymentLinksCommand.self, ReportsCommand.self,
-                    RulesCommand.self, OfflineCommand.self, DevicesCommand.self, MovesCommand.self,
+                    RulesCommand.self, OfflineCommand.self, DevicesCommand.self, BatchCommand.cards,
+                    MovesCommand.self,
                 ]
             ),
             (

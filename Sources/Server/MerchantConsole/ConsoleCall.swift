@@ -30,8 +30,10 @@ struct ConsoleCall: Sendable {
         }
     }
 
-    /// An identity provider or an app chooses these, and its ids may be any number.
-    private static let providersNames = ["issuer", "client_secret", "roles", "code", "request"]
+    /// An identity provider, an app or a key's holder chooses these, and they may have any digits.
+    private static let providersNames = [
+        "issuer", "client_secret", "roles", "code", "request", "fingerprint",
+    ]
 
     /// The only parameter of a look-up for the rows of a page.
     mutating func listedIDs() throws(APIError) -> [String] {
@@ -118,6 +120,8 @@ extension ConsoleService {
         case .outcome(.record(let record), _): return record
         case .outcome(.refused(.object(.team(let refusal)), _), _): throw APIError(refusal)
         case .outcome(.refused(.object(.account(let refusal)), _), _): throw APIError(refusal)
+        case .outcome(.refused(.object(.cardFiles(let refusal)), _), _):
+            throw .invalid(refusal.message)
         case .outcome: throw .consoleUnavailable
         case .failure(let failure): throw APIError(console: failure)
         }

@@ -23,7 +23,7 @@ struct ConsoleRoute: Sendable {
 
     static let all =
         basic + SignOnAnswers.routes + OAuthAnswers.routes + FirewallAnswers.routes
-        + ChartAnswers.routes + MakerNames.routes + RowLookups.routes
+        + ChartAnswers.routes + MakerNames.routes + RowLookups.routes + CardExportAnswers.routes
 
     private static let basic: [ConsoleRoute] = [
         anonymous("GET /config", ConsoleService.configuration),

@@ -1,4 +1,5 @@
 import Archive
+package import CardFiles
 public import Cluster
 import Dialects
 public import Environment
@@ -51,6 +52,7 @@ public actor Node: LoopActor {
     package nonisolated let flags: NodeFlags
     let notices: NoticeDesk
     package nonisolated let edges: EdgeDesk
+    package nonisolated let cardFiles: CardFileDesk
     let webLinks: [String: WebLink]
     package nonisolated let linkChecker: LinkChecker
     package nonisolated let jurisdiction: String
@@ -170,6 +172,9 @@ public actor Node: LoopActor {
             firewall: door)
         edges = EdgeDesk(
             service, cards, hosts, firewall, reputation.local, connections: environment.connections)
+        cardFiles = CardFileDesk(
+            cluster, router, vault: cards, cipher: environment.fileCipher, random: random,
+            otherJurisdiction: { [digests] in digests.otherJurisdiction(of: $0) })
     }
 
     private let storedMetaIndex: LogIndex

@@ -3,6 +3,7 @@ import { ComponentType } from "react";
 import { Permission } from "./access/session";
 import { AuditLog } from "./account/AuditLog";
 import { Branding } from "./account/Branding";
+import { CardExport } from "./account/CardExport";
 import { Methods } from "./account/Methods";
 import { Security } from "./account/Security";
 import { Team } from "./account/Team";
@@ -95,6 +96,7 @@ export const ROUTES: Route[] = [
   { path: "privacy", view: Privacy, needs: "privacy", listed: ["Account", "Privacy", "j"] },
   { path: "move", view: MovePage, needs: "develop", listed: ["Account", "Move from Stripe"] },
   { path: "team", view: Team, needs: "team", listed: ["Account", "Team", "t"] },
+  { path: "card-export", view: CardExport, needs: "team", listed: ["Account", "Card export"] },
   { path: "audit", view: AuditLog, needs: "audit", listed: ["Account", "Audit log", "a"] },
   { path: "security", view: Security, listed: ["Account", "Your security", "s"] },
 ];

@@ -75,7 +75,7 @@ def stock(shop: Merchant, hook_url: str) -> Stock:
 def pages_of(objects: Stock) -> dict[str, str]:
     """Every page of team members, by the name of its picture."""
     lists = "overview payments refunds disputes customers balance payouts events webhooks"
-    others = "reviews rules keys requests faults methods branding team audit security"
+    others = "reviews rules keys requests faults methods branding team card-export audit security"
     return {name: name for name in f"{lists} {others}".split()} | {
         "payment": f"payments/{objects.payment}",
         "hold": f"payments/{objects.hold}",

@@ -152,11 +152,12 @@ package struct AdminOption: ParsableArguments {
     /// Requests a change from the node. One that may have arrived is never sent to another.
     @discardableResult
     package func change<Input: AdminInput>(
-        _ action: Input.Action, _ input: Input, body: String = "", remedy: String
+        _ action: Input.Action, _ input: Input, body: String = "", seconds: Int? = nil,
+        remedy: String
     ) throws(CommandFailure) -> ChangeAnswer {
         let target = AdminTarget(action, input).text
         let (address, sent) = try atAnyNode { address throws(CommandFailure) in
-            (address, try post(target, body, to: address))
+            (address, try post(target, body, to: address, seconds: seconds))
         }
         guard let answer = sent else {
             throw CommandFailure(
@@ -169,7 +170,7 @@ package struct AdminOption: ParsableArguments {
         guard answer.status == 200 else {
             let status: ExitStatus =
                 switch answer.status {
-                case 401: .badConfiguration
+                case 401, 422: .badConfiguration
                 case 400, 404: .usage
                 default: .tryAgain
                 }
@@ -182,14 +183,15 @@ package struct AdminOption: ParsableArguments {
 
     /// Nil if the request has left without an answer; throws if it has not left.
     private func post(
-        _ target: String, _ body: String, to address: SocketAddress
+        _ target: String, _ body: String, to address: SocketAddress, seconds: Int?
     ) throws(CommandFailure) -> LocalHTTP.Answer? {
         // A signature is valid at one node only.
         var one = self
         one.admin = "\(address)"
         let headers = try one.signature(of: target)
         do throws(LocalHTTP.Failure) {
-            return try LocalHTTP.post(target, to: address, headers: headers, body: body)
+            return try LocalHTTP.post(
+                target, to: address, headers: headers, body: body, seconds: seconds)
         } catch {
             guard case .notSent = error.reason else { return nil }
             throw ConnectionAdvice.admin(error.reason, at: address)

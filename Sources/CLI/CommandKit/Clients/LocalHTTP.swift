@@ -30,19 +30,19 @@ package enum LocalHTTP {
 
     package static func post(
         _ path: String, to address: SocketAddress, headers: [(name: String, value: String)] = [],
-        body: String = ""
+        body: String = "", seconds: Int? = nil
     ) throws(Failure) -> Answer {
-        try call("POST", path, body, to: address, headers: headers)
+        try call("POST", path, body, to: address, headers: headers, seconds: seconds)
     }
 
     package static func call(
         _ method: String, _ path: String, _ body: String, to address: SocketAddress,
-        headers: [(name: String, value: String)]
+        headers: [(name: String, value: String)], seconds: Int? = nil
     ) throws(Failure) -> Answer {
         let request = HTTPRequest(method, target(path), headers: headers, body: Array(body.utf8))
         // The API answers within 25 seconds. An operator's change takes up to ten to be decided,
         // and as long to be logged.
-        return try send(request, to: address, seconds: 40)
+        return try send(request, to: address, seconds: seconds ?? 40)
     }
 
     /// Gives the lines of an answer of 200 to `onLine` as they come. Any other keeps its body.

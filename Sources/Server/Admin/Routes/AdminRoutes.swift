@@ -20,6 +20,7 @@ package enum AdminRoutes {
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,
         FirewallModeInput.self, FirewallRuleInput.self, FirewallItemInput.self, DecoyInput.self,
         LimitInput.self, BanInput.self, ResumptionInput.self,
+        CardBookInput.self, CardRunInput.self, CardPieceInput.self,
     ]
 
     package static let changes = inputs.flatMap { AdminChange.all(of: $0) }
@@ -33,6 +34,7 @@ package enum AdminRoutes {
         },
         .page("backups", .open) { host, _ in JSON.line(await BackupPage(host.node)) },
         .page("books", .closed) { await BooksPage($0.node, $1).map(JSON.line) },
+        .page("card-files", .closed) { await CardFilesPage($0.node, $1).map(JSON.line) },
         .page("changes", .closed) { JSON.line(await ChangesPage($0.node, $1)) },
         .page("chart", .closed) { await ChartAnswers.page($0.console, $1) },
         .page("cluster", .open) { host, _ in JSON.page(await ClusterPage(host.served)) },

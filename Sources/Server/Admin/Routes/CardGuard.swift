@@ -9,6 +9,8 @@ struct CardGuard: Sendable {
     enum LongDigits: Sendable {
         /// A SHA-256 in hexadecimal.
         case digest
+        /// That of an OpenPGP key.
+        case fingerprint
         /// An IBAN with right check digits, or `ROUTING/ACCOUNT`.
         case bankAccount
         /// One identifier or a list of them, with at most so many digits in a row. As for order
@@ -21,6 +23,7 @@ struct CardGuard: Sendable {
         fileprivate func covers(_ text: String) -> Bool {
             switch self {
             case .digest: Hexadecimal.bytes(text)?.count == 32
+            case .fingerprint: KeyFingerprint.normal(text) == text
             case .bankAccount:
                 BankAccount.isNumber(text.filter { !$0.isWhitespace }.uppercased())
                     && !text.split(separator: "/").dropFirst().contains {
