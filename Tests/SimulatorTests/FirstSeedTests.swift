@@ -31,6 +31,7 @@ import Testing
         Simulation("founder") { try FounderScenario.run(seed: 1).violations },
         Simulation("full disk") { try FullDiskScenario.run(seed: 1) },
         Simulation("jurisdictions") { try JurisdictionScenario.run(seed: 1).violations },
+        Simulation("move") { try MoveScenario.run(seed: 1).violations },
         Simulation("moved") { try MovedScenario.run(seed: 1) },
         Simulation("packs") { try PackScenario.run(seed: 1).violations },
         Simulation("relay") { try RelayScenario.run(seed: 1) ? [] : ["not relayed"] },

@@ -67,6 +67,8 @@ private enum PlayedWorld: String, CaseIterable {
     case cards
     /// Three nodes that bill subscriptions, through faults and a restore.
     case billing
+    /// Three nodes that take subscriptions over from Stripe.
+    case move
     /// Three to six nodes whose shards split, and which are replaced.
     case growth
     /// Three nodes that hand the cluster to three others.
@@ -139,6 +141,7 @@ private enum PlayedWorld: String, CaseIterable {
             case .methods: return try MethodScenario.run(seed: seed).violations.first
             case .billing:
                 return try BillingScenario.run(seed: seed, stepCount: 4).violations.first
+            case .move: return try MoveScenario.run(seed: seed).violations.first
             case .cards: return try SavedCardScenario.run(seed: seed).violations.first
             case .releases: return try ReleaseScenario.run(seed: seed).violations.first
             case .growth: return try GrowthScenario.run(seed: seed).violations.first

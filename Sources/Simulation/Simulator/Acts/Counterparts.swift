@@ -16,7 +16,7 @@ final class Counterparts {
     private(set) var clockLead: Int64 = 0
     private let gateway: GatewayWorld
     private let currency: String
-    private let balancer: WorldBalancer
+    let balancer: WorldBalancer
     private let bankJournal: FileJournal
     private var requests: Set<String> = []
     private var world: World { gateway.world }

@@ -9,6 +9,8 @@ import StateStore
 struct BillingBooks {
     let subscriptions: [Subscription]
     let invoices: [Invoice]
+    /// The records of other kinds that were asked for.
+    let further: [MerchantRecord]
     let payments: [Payment]
     /// Those of the gateway's attempts that have taken money.
     let charges: [JournaledPayment]
@@ -19,7 +21,7 @@ struct BillingBooks {
     }
 
     /// Runs the world until the merchant's leader has answered.
-    init(_ gateway: GatewayWorld, _ others: Counterparts) throws {
+    init(_ gateway: GatewayWorld, _ others: Counterparts, with kinds: [RecordKind] = []) throws {
         let (box, slot) = (Box(), gateway.merchant.stem.slot)
         try SimulatedOperator(gateway: gateway).wait("reading the invoices") {
             for node in gateway.nodes {
@@ -31,7 +33,7 @@ struct BillingBooks {
                     // One state: no entry has been applied between the two reads.
                     let applied = await shard.host.applied
                     var found: [GatewayAggregate] = []
-                    for kind in [RecordKind.subscription, .invoice] {
+                    for kind in [.subscription, .invoice] + kinds {
                         found += await shard.replica.allAggregates(AggregateKind(kind))
                     }
                     if await shard.host.applied == applied {
@@ -45,6 +47,7 @@ struct BillingBooks {
         }
         subscriptions = (box.records ?? []).compactMap(Subscription.init(record:))
         invoices = (box.records ?? []).compactMap(Invoice.init(record:))
+        further = (box.records ?? []).filter { kinds.contains($0.kind) }
         let snapshot = try GatewaySnapshot.read(gateway, of: gateway.merchantGroups)
         payments = snapshot.payments
         for processor in others.processors { processor.peek() }

@@ -152,7 +152,7 @@ extension BillingBooks {
 
 extension Invoice {
     /// Nil for an invoice of prorations alone.
-    fileprivate var billedPeriod: Period? {
+    var billedPeriod: Period? {
         lines.first { !$0.billed.isProration }?.billed.period
     }
 

@@ -19,6 +19,8 @@ final class SimulatedHooks: @unchecked Sendable {
     }
 
     var trouble: Trouble?
+    /// Gets each body that the server has accepted.
+    var didReceive: ([UInt8]) -> Void = { _ in }
     /// Messages that met the trouble.
     private(set) var troubledCount = 0
 
@@ -84,6 +86,7 @@ struct SimulatedHookSender: WebhookSender {
             // The answer may not reach a node that has ended meanwhile; the message was there.
             if status == 200 {
                 hooks.book.receive(event, number("Sunny-Previous-Event-Number"), post.body)
+                hooks.didReceive(post.body)
             }
             return .status(status)
         }

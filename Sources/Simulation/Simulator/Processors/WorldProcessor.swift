@@ -28,6 +28,8 @@ final class WorldProcessor: @unchecked Sendable {
     private(set) var credential: CredentialChange?
     /// Set before the start: the time between two looks of its host at the clock.
     var tick = Duration.milliseconds(500)
+    /// Set before the start: takes the place of its kind's processor.
+    var own: (any SimulatedProcessor)?
     /// As of the last `look` or `peek`.
     private(set) var lines: [ProcessorLine] = []
     private(set) var acts: [(act: ProcessorAct, payment: String)] = []
@@ -135,7 +137,7 @@ final class WorldProcessor: @unchecked Sendable {
                 switch (kind, witness) {
                 case (.stripe, let witness?): Witnessed<SimulatedStripe>(by: witness)
                 case (.adyen, let witness?): Witnessed<SimulatedAdyen>(by: witness)
-                default: kind.processor
+                default: own ?? kind.processor
                 }
             let host = ProcessorHost(
                 processor, options: options, loop: incarnation.loop, network: incarnation.network)

@@ -28,14 +28,19 @@ enum StripeCustomers {
         throws(StripeError) -> JSONValue
     {
         var customer = if let id { try book.get(.customers, id) } else { new(&book) }
-        if form.text("address") == "" { customer.set("address", .null) }
-        if form.has(group: "address") {
-            customer.set("address", .object(address.map { JSONValue.Member($0, .null) }))
+        for path in [["address"], ["shipping"], ["shipping", "address"]] {
+            let name = path.count == 1 ? path[0] : "shipping[address]"
+            if form.text(name) == "" { customer.set(path[...], .null) }
+            guard path.last == "address", form.has(group: name) else { continue }
+            customer.set(path[...], .object(address.map { JSONValue.Member($0, .null) }))
+            try form.copy(into: &customer, texts: address.map { "\(name)[\($0)] " }.joined())
         }
         try form.copy(
             into: &customer,
-            texts: "description email invoice_prefix name phone tax_exempt"
-                + address.map { " address[\($0)]" }.joined(), integers: "next_invoice_sequence")
+            texts: """
+                description email invoice_prefix invoice_settings[footer] name phone shipping[name]
+                shipping[phone] tax_exempt
+                """, integers: "next_invoice_sequence")
         try form.mergeMetadata(into: &customer)
         if let locales = form.array("preferred_locales") {
             customer.set("preferred_locales", .array(locales.map(JSONValue.string)))

@@ -87,7 +87,7 @@ enum StripePeriods {
         if charges { StripeInvoices.look(invoice, &book) }
     }
 
-    /// Returns the draft of the period's invoice; nil if a trial's end has stopped the subscription.
+    /// Returns the period's draft invoice; nil if a trial's end has stopped the subscription.
     private static func begin(
         _ old: JSONValue, trialEnd: Int64?, _ reason: String, _ book: inout StripeBook
     ) -> JSONValue? {

@@ -77,7 +77,7 @@ enum StripeSubscriptions {
             guard (try? form.finish()) != nil else {
                 throw StripeError(
                     400,
-                    "A canceled subscription can only update its cancellation_details and metadata.",
+                    "A canceled subscription can only update its details and metadata.",
                     code: "invalid_canceled_subscription_fields")
             }
             return book.save(one)

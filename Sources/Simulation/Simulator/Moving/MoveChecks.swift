@@ -1,0 +1,130 @@
+import Payments
+import Primitives
+import WebWire
+
+/// The promises of a move, held to the invoices and balances of both sides.
+struct MoveChecks {
+    let books: BillingBooks
+    let stripe: WatchedStripe
+    let shop: MovingShop
+    /// Also those of a cluster that a restore has replaced.
+    let audit: [AuditLine]
+
+    var violations: [String] {
+        shop.sold.compactMap(periodFault) + shop.sold.compactMap(stateFault)
+            + shop.credits.compactMap(balanceFault) + chargeFaults + auditFaults
+    }
+
+    /// The rare things that have happened.
+    var cases: [String] {
+        books.invoices.map { _ in "period_billed_here" }
+            + books.subscriptions.filter { $0.custody == .source }.map { _ in "left_at_stripe" }
+    }
+
+    private func stem(of foreign: String) -> IdentifierStem? {
+        books.further.compactMap(Alias.init(record:)).first { $0.foreign == foreign }?.stem
+    }
+
+    private func subscription(_ sold: MovingShop.Sold) -> Subscription? {
+        let stem = stem(of: sold.id)
+        return books.subscriptions.first { $0.id.stem == stem }
+    }
+
+    /// Stripe's periods come first. One of them may replace the rest of the one before.
+    private func periodFault(of sold: MovingShop.Sold) -> String? {
+        var (start, end) = (Int64(0), Int64(0))
+        for invoice in stripe.list("invoices", "subscription=\(sold.id)") {
+            let period = invoice["lines"]["data"].elements.last?["period"] ?? .null
+            guard let from = period["start"].integer, end == 0 || from <= end else {
+                return "P2 Stripe has never billed \(sold.id) from \(end)"
+            }
+            (start, end) = (from, period["end"].integer ?? 0)
+        }
+        let id = subscription(sold)?.id
+        let own = books.invoices.filter { id != nil && $0.subscription == id }
+        for period in own.compactMap(\.billedPeriod).sorted(by: { $0.start < $1.start }) {
+            guard period.start.seconds == end else {
+                let fault = period.start.seconds < end ? "twice" : "never"
+                return "P2 \(sold.id) was billed \(fault) from \(min(period.start.seconds, end))"
+            }
+            (start, end) = (period.start.seconds, period.end.seconds)
+        }
+        // The shop's clock is that of Stripe's last input.
+        let last = sold.canceledAt ?? stripe.seconds
+        if start > last + 1 { return "P2 \(sold.id) was billed from \(start), after its end" }
+        return end >= last - Self.recentSeconds ? nil : "P3 \(sold.id) is billed only until \(end)"
+    }
+
+    /// A world lasts for minutes, in which a period may end unnoticed.
+    private static let recentSeconds: Int64 = 60
+
+    private func stateFault(of sold: MovingShop.Sold) -> String? {
+        let there = stripe.call("GET", "subscriptions/\(sold.id)")
+        let here = subscription(sold).flatMap { $0.status.ended == nil ? $0 : nil }
+        let hasEnded = there["status"] == "canceled" && here == nil
+        guard hasEnded == (sold.canceledAt != nil) else {
+            return "P1 \(sold.id) " + (hasEnded ? "has ended unasked" : "was canceled, and goes on")
+        }
+        guard shop.heardDeleted.contains(sold.id) == hasEnded else {
+            return "P4 the shop has " + (hasEnded ? "not heard the" : "heard a false")
+                + " end of \(sold.id)"
+        }
+        guard !hasEnded else { return nil }
+        let isThere = there["status"] != "canceled"
+        guard let here, (here.custody == .own) != isThere else {
+            return "P2 \(sold.id) is billed by " + (isThere ? "both sides" : "neither side")
+        }
+        let quantity = isThere ? there["quantity"].integer : here.items.first?.quantity
+        return quantity == sold.quantity ? nil : "P1 \(sold.id) has lost a change"
+    }
+
+    /// Credits are used by invoices, or still lie with the side that bills.
+    private func balanceFault(_ foreign: String, _ credit: Int64) -> String? {
+        let stem = stem(of: foreign)
+        let customer = books.further.compactMap(Customer.init(record:)).first { $0.id.stem == stem }
+        guard let billing = customer?.details?.billing else { return "P1 \(foreign) is not copied" }
+        var expected = credit
+        for invoice in stripe.list("invoices", "customer=\(foreign)") {
+            guard let ending = invoice["ending_balance"].integer else { continue }
+            expected += ending - (invoice["starting_balance"].integer ?? 0)
+        }
+        for invoice in books.invoices where invoice.customer.stem == stem {
+            expected += invoice.finalization.map { $0.endingBalance - $0.startingBalance } ?? 0
+        }
+        let there = stripe.call("GET", "customers/\(foreign)")["balance"].integer
+        return billing.balance == expected && there == (billing.isAtSource ? expected : 0)
+            ? nil
+            : "P2 \(foreign) has \(billing.balance) here and \(there ?? 0) there, not \(expected)"
+    }
+
+    private var chargeFaults: [String] {
+        let charged = books.charges.map(\.captured).reduce(0, +)
+        let due = books.invoices.compactMap { $0.finalization?.amountDue }.reduce(0, +)
+        return charged == due
+            ? [] : ["P2 the gateway has charged \(charged) for invoices of \(due)"]
+    }
+
+    /// The shop's own changes carry no marker. A new endpoint has no id before its call.
+    private var auditFaults: [String] {
+        stripe.writes.compactMap { request, at in
+            let words = request.path.split(separator: "/").map(String.init)
+            guard request.isOfMove else { return nil }
+            let isAudited = audit.contains { line in
+                guard case .atSource(let change) = line.entry, line.at <= at else { return false }
+                return words.count > 2
+                    ? change.objects.contains(words[2]) : change.name.hasSuffix("endpoint.create")
+            }
+            return isAudited
+                ? nil : "P5 \(request.method) \(request.path) has no audit line before it"
+        }
+    }
+}
+
+extension WebRequest {
+    /// Whether it is a change that a move makes on its own.
+    var isOfMove: Bool {
+        method != "GET"
+            && (path.hasPrefix("/v1/webhook_endpoints")
+                || FormText.pairs(body).contains { $0.name == "metadata[sunny_move]" })
+    }
+}

@@ -1,0 +1,284 @@
+import Archive
+import Chaos
+import Cluster
+import Gateway
+import Links
+import Node
+import Payments
+import Primitives
+import ProcessorHost
+import Processors
+import Topology
+import Treasury
+import WebWire
+
+/// A shop moves its subscriptions from Stripe to three nodes. Faults meet the calls of every step.
+///
+///     copy ─▶ a share moves ─▶ perhaps back ─▶ all move ─▶ three months ─▶ `MoveChecks`
+///           ▲                ▲              │
+///           └────────────────┴── a restore ─┘
+package enum MoveScenario {
+    package static func run(seed: UInt64, onTraceLine: (@Sendable (String) -> Void)? = nil) throws
+        -> MoneyScenario.Verdict
+    {
+        var parameters = WorldParameters()
+        parameters.escapes = .failRun
+        parameters.onTraceLine = onTraceLine
+        return try World.simulate(seed: seed, parameters: parameters) { try MoveRun($0).play() }
+    }
+}
+
+// Proof: a world and all its loops run on one thread.
+private final class MoveRun: @unchecked Sendable {
+    private enum Fault: String, CaseIterable {
+        case killAtCall = "kill_at_call"
+        case killAfterCall = "kill_after_call"
+        case lateCall = "late_call"
+        case lostAnswer = "lost_answer"
+        case storedError = "stored_error"
+        case rateLimit = "rate_limit"
+        case revokedKey = "revoked_key"
+        case race
+    }
+
+    private let world: World
+    private let gateway: GatewayWorld
+    private let archive: SimulatedArchive
+    private let processor: WorldProcessor
+    private let others: Counterparts
+    private let stripe: WatchedStripe
+    private let shop: MovingShop
+    /// The faults that are left for the present step.
+    private var faultCount = 0
+    /// From its making until the restore.
+    private var backup: String?
+    private var audit: [AuditLine] = []
+    private var counts: [String: Int] = [:]
+    private var desk: SimulatedOperator {
+        SimulatedOperator(gateway: gateway, pauseMax: .seconds(1))
+    }
+
+    private static let stall: Int64 = 4000
+
+    init(_ world: World) throws {
+        let gateway = try GatewayWorld(
+            world, nodeCount: 3, shardCount: 1, grows: false,
+            places: Array(repeating: .init(region: "region1"), count: 3), hostForgets: false)
+        (self.world, self.gateway, archive) = (world, gateway, SimulatedArchive(world))
+        (gateway.archive, gateway.holdSeconds, archive.isFaulty) = (
+            archive, Hold.lifetimeSeconds, false
+        )
+        stripe = WatchedStripe(seed: derivedSeed(world.seed, "dashboard"))
+        processor = try WorldProcessor(.stripe, payee: .merchant, takesCardNumbers: false, gateway)
+        (processor.own, processor.tick) = (stripe.processor, .milliseconds(200))
+        (processor.link.answerTimeout, processor.link.quietPeriod) = (
+            .seconds(1), .milliseconds(500)
+        )
+        gateway.otherLinks = [processor.link]
+        others = try Counterparts(gateway, [processor], currency: "usd")
+        shop = MovingShop(gateway, stripe)
+        stripe.willTake = { [unowned self] in disturb($0) }
+    }
+
+    /// Each three seeds in a row have no restore, one from before the first cut-over, and one from
+    /// behind it. Every second seed goes back.
+    func play() throws -> MoneyScenario.Verdict {
+        gateway.start()
+        try others.start()
+        try awaitVersion()
+        shop.open()
+        try pass(days: draw(0...9))
+        try move("kind=copy") { shop.actAtStripe() }
+        if world.seed % 3 == 1 { try backUp() }
+        let orders = OperatorOrders(gateway)
+        try cutOver(percent: draw(30...100)) {
+            if backup == nil, chance(3) { orders.split(at: gateway.merchant.stem.slot) }
+            act()
+        }
+        try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
+        if world.seed % 3 == 2 { try backUp() }
+        try live(days: chance(2) ? draw(0...3) : draw(4...30))
+        if world.seed % 2 == 0 {
+            try move(
+                "kind=back&confirm=true&share[percent]=\(chance(2) ? 100 : draw(30...99))", act)
+        }
+        if let backup { try restore(to: backup) }
+        try cutOver(percent: 100, act)
+        shop.resumeAtStripe()
+        for step in 0..<6 {
+            // Those that had to stay may be ready by now.
+            if step == 1 { try cutOver(percent: 100, act) }
+            try live(days: draw(8...12))
+        }
+        // Without changes, so that every planned end comes.
+        for days: Int64 in [16, 16, 1] { try pass(days: days) }
+        return try verdict()
+    }
+
+    private func verdict() throws -> MoneyScenario.Verdict {
+        try readAudit()
+        var checks = MoveChecks(books: try awaitRest(), stripe: stripe, shop: shop, audit: audit)
+        // An event may wait for its next attempt.
+        for _ in 0..<12 where !checks.violations.isEmpty {
+            try world.run(for: .seconds(10))
+            checks = MoveChecks(books: try awaitRest(), stripe: stripe, shop: shop, audit: audit)
+        }
+        for name in checks.cases + shop.cases { count(name) }
+        return MoneyScenario.Verdict(
+            traceHash: world.traceHash, counts: counts,
+            violations: checks.violations + world.processes.flatMap(\.haltReasons))
+    }
+
+    // MARK: Runs
+
+    private func cutOver(percent: Int64, _ meanwhile: () -> Void) throws {
+        let share = "share[percent]=\(percent)&old_endpoint=\(shop.oldEndpoint)"
+        try move("kind=cut_over&confirm=true&" + share, meanwhile)
+    }
+
+    /// Starts a run, and starts it again whenever it has stopped.
+    private func move(_ order: String, _ meanwhile: () -> Void) throws {
+        world.note("the shop orders \(order)")
+        faultCount = 3
+        var (isStarted, refusal) = (false, "")
+        func start() {
+            shop.client.send("POST", "/v1/moves", order) {
+                (isStarted, refusal) = ($0["error"] == nil, $0["error"]?["message"]?.text ?? "")
+            }
+        }
+        start()
+        try world.run(for: .milliseconds(draw(0...400)))
+        meanwhile()
+        try wait({ "\(order) \(refusal)" }) {
+            guard shop.client.openCount == 0 else { return false }
+            let run = try shop.client.get("/v1/moves/current")["run"]
+            let status = run?["status"]?.text
+            if status == "stopped" { count("stopped_\(run?["stop_code"]?.text ?? "")") }
+            if status == "stopped" || status != "running" && !isStarted { start() }
+            return status == "done" && shop.client.openCount == 0
+        }
+        try awaitRest()
+    }
+
+    /// A restore would rightly lose the shop's changes, so it makes none after the backup.
+    private func act() {
+        if backup == nil, chance(2) { shop.act() } else { shop.actAtStripe() }
+    }
+
+    private func live(days: Int64) throws {
+        faultCount = 2
+        act()
+        try awaitRest()
+        try pass(days: days)
+    }
+
+    // MARK: Faults
+
+    /// Draws a fault for a call that is about to act. A later kill meets the commits behind it.
+    private func disturb(_ request: WebRequest) -> CallFault? {
+        guard faultCount > 0, chance(request.isOfMove ? 6 : 40),
+            let fault = Fault.allCases.randomElement(using: &world.random)
+        else { return nil }
+        // The shop could not tell what has become of a call of its own that gets an error.
+        let isOwn = request.isOfMove || request.method == "GET"
+        guard isOwn || fault != .storedError && fault != .revokedKey else { return nil }
+        faultCount -= 1
+        count(fault.rawValue + (request.isOfMove ? "_at_write" : ""))
+        world.note("fault: \(fault) at \(request.method) \(request.path)")
+        switch fault {
+        case .killAtCall, .killAfterCall:
+            let delay = fault == .killAtCall ? 0 : draw(0...(chance(2) ? 5000 : 50_000))
+            world.schedule(after: .microseconds(delay)) { [self] in
+                gateway.killLeader(of: gateway.askedGroup)
+            }
+        case .lateCall, .lostAnswer:
+            let line = fault == .lateCall ? "stall \(Self.stall)" : "disconnect after"
+            world.schedule(after: .zero) { [self] in processor.tell("\(line) count 1") }
+        case .storedError: return .storedError
+        case .rateLimit: return .rateLimited
+        case .revokedKey: return .keyRevoked
+        case .race: shop.actAtStripe(on: request.path.split(separator: "/").last.map(String.init))
+        }
+        return nil
+    }
+
+    // MARK: Time
+
+    private func pass(days: Int64) throws {
+        try others.pass(days: days)
+        try awaitRest()
+    }
+
+    /// Waits until nothing is due or under way on either side.
+    @discardableResult
+    private func awaitRest() throws -> BillingBooks {
+        var (books, obstacle) = (BillingBooks?.none, "")
+        // Stripe looks at its clock, and sends what the dashboard has caused.
+        try world.run(for: processor.tick * 2)
+        try wait({ obstacle }) {
+            obstacle = shop.client.openCount > 0 ? "the shop's requests" : "Stripe's events"
+            guard shop.client.openCount == 0, others.isQuiet else { return false }
+            let read = try BillingBooks(
+                gateway, others, with: [.alias, .customer, .handover, .move])
+            let now = world.parameters.wallStart.advanced(
+                byMilliseconds: world.elapsed.wholeMilliseconds + others.clockLead)
+            let due = read.further.first { $0.header.due.map { $0 <= now } == true }
+            (books, obstacle) = (read, read.unfinished(at: now) ?? due.map { "\($0)" } ?? "")
+            return obstacle.isEmpty
+        }
+        return try books ?? BillingBooks(gateway, others)
+    }
+
+    private func wait(_ what: () -> String, _ isDone: () throws -> Bool) throws {
+        do {
+            try desk.wait("the move", isDone)
+        } catch WorldFailure.violated(let reason, let elapsed) {
+            throw WorldFailure.violated("\(reason): \(what())", elapsed: elapsed)
+        }
+    }
+
+    // MARK: The restore
+
+    private func backUp() throws {
+        try desk.backUp()
+        backup = try archive.backups(seenBy: gateway.nodes[0]).last?.id
+    }
+
+    /// The copy knows nothing of the marks, the promises or the renewals since the backup.
+    private func restore(to id: String) throws {
+        try readAudit()
+        (faultCount, backup) = (0, nil)
+        for node in gateway.nodes { node.crash(.powerLoss) }
+        try world.run(for: RestoreRun.silence)
+        // The copy may lack the secret of the gateway's endpoint.
+        others.balancer.mayBeStale = true
+        try gateway.startCopy(named: "copy", restoredTo: .backup(id: id))
+        try awaitVersion()
+        guard try SimulatedAdoption(gateway: gateway, willSend: { _ in }).run() else {
+            throw WorldFailure.violated("P3 the copy can never open", elapsed: world.elapsed)
+        }
+        count("restored")
+        try others.pass(days: 0)
+    }
+
+    private func readAudit() throws {
+        _ = try desk.operate { [self] node in
+            guard let lines = await AuditLog(node).auditLines() else {
+                throw MoneyObstacle.noLeader
+            }
+            audit += lines
+            return []
+        }
+    }
+
+    private func awaitVersion() throws {
+        let newest = SupportedVersions.current.newest
+        try desk.wait("the version") { gateway.nodes.allSatisfy { $0.topology?.version == newest } }
+    }
+
+    private func chance(_ count: Int64) -> Bool { draw(1...count) == 1 }
+    private func draw(_ range: ClosedRange<Int64>) -> Int64 {
+        .random(in: range, using: &world.random)
+    }
+    private func count(_ name: String) { counts[name, default: 0] += 1 }
+}

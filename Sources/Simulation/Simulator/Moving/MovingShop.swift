@@ -1,0 +1,180 @@
+import Primitives
+import WebWire
+
+/// A shop with subscribers at Stripe. It changes them through the gateway, its staff does so in
+/// Stripe's dashboard, and it remembers what has to follow from that.
+final class MovingShop {
+    final class Sold {
+        let id: String
+        let item: String
+        let customer: String
+        fileprivate(set) var quantity: Int64 = 1
+        /// The time of its cancellation, for then or for its period's end.
+        fileprivate(set) var canceledAt: Int64?
+        /// Each is changed once at most, so that the outcome depends on no order.
+        fileprivate var isChanged = false
+
+        fileprivate init(_ json: JSONValue) {
+            (id, customer) = (json["id"].text ?? "", json["customer"].text ?? "")
+            item = json["items"]["data"].elements.first?["id"].text ?? ""
+        }
+    }
+
+    let client: ShopClient
+    private(set) var sold: [Sold] = []
+    /// The sum of each customer's credits.
+    private(set) var credits: [(customer: String, amount: Int64)] = []
+    /// The subscriptions of which `customer.subscription.deleted` has come, by any way.
+    private(set) var heardDeleted: Set<String> = []
+    private(set) var cases: [String] = []
+    private(set) var oldEndpoint = ""
+    private let gateway: GatewayWorld
+    private let stripe: WatchedStripe
+
+    private static let hook = "url=https://shop.example/hook&enabled_events[]=*"
+
+    init(_ gateway: GatewayWorld, _ stripe: WatchedStripe) {
+        (self.gateway, self.stripe) = (gateway, stripe)
+        client = ShopClient(gateway, origin: WorldBalancer.origin)
+        client.refusals.append(404)
+        gateway.hooks.didReceive = { [unowned self] in hear(JSONValue(parsing: $0) ?? .null) }
+        stripe.didNotify = { [unowned self] in if $0 == oldEndpoint { hear($1) } }
+    }
+
+    private func hear(_ event: JSONValue) {
+        guard event["type"] == "customer.subscription.deleted" else { return }
+        heardDeleted.insert(event["data"]["object"]["id"].text ?? "")
+    }
+
+    /// Ten customers. One is in debt, one has two subscriptions, and one has none.
+    func open() {
+        oldEndpoint = make("webhook_endpoints", Self.hook)
+        client.send("POST", "/v1/webhook_endpoints", Self.hook)
+        let coupon = make("coupons", "percent_off=10&duration=repeating&duration_in_months=2")
+        let tax = make("tax_rates", "display_name=VAT&percentage=7.5&inclusive=false")
+        let debtor = addCustomer(card: "chargeCustomerFail")
+        let debt = subscribe(debtor, "month", "&trial_period_days=1")
+        stripe.call("POST", "subscriptions/\(debt.id)", "trial_end=now")
+        debt.isChanged = true
+        let terms = [
+            "", "", "&discounts[0][coupon]=\(coupon)", "&default_tax_rates[]=\(tax)",
+            "&trial_period_days=20", "&trial_end=\(stripe.seconds + draw(0...9) * 86_400 + 3600)",
+        ]
+        for more in terms { subscribe(addCustomer(), "month", more) }
+        subscribe(addCustomer(), "week")
+        let both = addCustomer()
+        for interval in ["month", "week"] { subscribe(both, interval) }
+        _ = addCustomer()
+        for _ in 0..<4 { credit(atStripe: true) }
+    }
+
+    /// A request through the gateway, whichever side bills.
+    func act() {
+        guard draw(0...3) > 0, let one = takeUnchanged() else { return credit(atStripe: false) }
+        let (path, kind) = ("/v1/subscriptions/\(one.id)", draw(0...2))
+        let form = kind == 0 ? "cancel_at_period_end=true" : kind == 1 ? doubling(one) : ""
+        client.send(kind == 2 ? "DELETE" : "POST", path, form) { [self] answer in
+            // Stripe does not know the repetition of a deletion.
+            let there = stripe.call("GET", "subscriptions/\(one.id)")
+            let isDeleted = there["status"] == "canceled" && there["cancel_at"] == .null
+            guard answer["error"] == nil || kind == 2 && isDeleted else {
+                return cases.append("shop_refused")
+            }
+            cases.append(["shop_canceled_later", "shop_changed", "shop_canceled"][Int(kind)])
+            if kind == 1 { one.quantity = 2 } else { one.canceledAt = stripe.seconds }
+        }
+    }
+
+    /// A change in the dashboard.
+    ///
+    /// - Parameter id: of a subscription; nil for any.
+    func actAtStripe(on id: String? = nil) {
+        guard id != nil || draw(0...3) > 0 else { return credit(atStripe: true) }
+        guard let one = takeUnchanged({ id == nil || $0.id == id }) else { return }
+        let path = "subscriptions/\(one.id)"
+        let there = stripe.call("GET", path)
+        guard there["status"] != "canceled" else { return one.isChanged = false }
+        switch draw(0...3) {
+        case 0:
+            cases.append("canceled_at_stripe")
+            stripe.call("DELETE", path)
+            one.canceledAt = stripe.seconds
+        case 1 where there["cancel_at"] == .null:
+            cases.append("canceled_later_at_stripe")
+            stripe.call("POST", path, "cancel_at_period_end=true")
+            one.canceledAt = stripe.seconds
+        case 2:
+            cases.append("billed_anew_at_stripe")
+            stripe.call("POST", path, "billing_cycle_anchor[type]=now")
+        default:
+            cases.append("changed_at_stripe")
+            stripe.call("POST", path, doubling(one))
+            one.quantity = 2
+        }
+    }
+
+    /// The staff sees an end that no customer has asked for, and takes it back.
+    func resumeAtStripe() {
+        let one = takeUnchanged {
+            let there = stripe.call("GET", "subscriptions/\($0.id)")
+            return there["cancel_at_period_end"] == true && there["status"] != "canceled"
+        }
+        guard let one else { return }
+        cases.append("resumed_at_stripe")
+        stripe.call("POST", "subscriptions/\(one.id)", "cancel_at_period_end=false")
+    }
+
+    /// A part of an invoice, or more than all of them.
+    private func credit(atStripe: Bool) {
+        let place = Int(draw(0...Int64(credits.count - 1)))
+        let amount = draw(0...1) == 0 ? -draw(100...900) : -draw(50_000...60_000)
+        let path = "customers/\(credits[place].customer)/balance_transactions"
+        let form = "amount=\(amount)&currency=usd"
+        guard !atStripe else {
+            stripe.call("POST", path, form)
+            return credits[place].amount += amount
+        }
+        client.send("POST", "/v1/" + path, form) { [self] answer in
+            cases.append(answer["error"] == nil ? "shop_credited" : "shop_refused")
+            if answer["error"] == nil { credits[place].amount += amount }
+        }
+    }
+
+    private func doubling(_ one: Sold) -> String {
+        "items[0][id]=\(one.item)&items[0][quantity]=2&proration_behavior=none"
+    }
+
+    private func takeUnchanged(_ fits: (Sold) -> Bool = { _ in true }) -> Sold? {
+        let one = client.pick(sold.filter { !$0.isChanged && fits($0) })
+        one?.isChanged = true
+        return one
+    }
+
+    private func addCustomer(card: String = "visa") -> String {
+        let method = "pm_card_\(card)"
+        let form = "payment_method=\(method)&invoice_settings[default_payment_method]=\(method)"
+        credits.append((make("customers", form), 0))
+        return credits[credits.count - 1].customer
+    }
+
+    @discardableResult
+    private func subscribe(_ customer: String, _ interval: String, _ more: String = "") -> Sold {
+        let price = make(
+            "prices",
+            "currency=usd&unit_amount=\(1001 + sold.count)&recurring[interval]=\(interval)"
+                + "&product_data[name]=Plan")
+        let id = make("subscriptions", "customer=\(customer)&items[0][price]=\(price)" + more)
+        sold.append(Sold(stripe.call("GET", "subscriptions/\(id)")))
+        return sold[sold.count - 1]
+    }
+
+    private func make(_ path: String, _ form: String) -> String {
+        let answer = stripe.call("POST", path, form)
+        if let message = answer["error"]["message"].text { gateway.fail("\(path): \(message)") }
+        return answer["id"].text ?? ""
+    }
+
+    private func draw(_ range: ClosedRange<Int64>) -> Int64 {
+        Int64.random(in: range, using: &client.random)
+    }
+}

@@ -1,0 +1,103 @@
+import Acquirer
+import Primitives
+import Processors
+import WebWire
+
+/// A world's Stripe, which a scenario reads and changes at any moment, as in its dashboard.
+// Proof: a world and all its loops run on one thread.
+final class WatchedStripe: @unchecked Sendable {
+    /// Runs just before a call of the gateway acts, and may give it a fault.
+    var willTake: (WebRequest) -> CallFault? = { _ in nil }
+    /// Gets the events for an endpoint.
+    var didNotify: (_ endpoint: String, JSONValue) -> Void = { _, _ in }
+    /// The gateway's calls other than reads, with their times.
+    private(set) var writes: [(request: WebRequest, at: Timestamp)] = []
+    fileprivate var stripe = SimulatedStripe()
+    private var random: SeededRandom
+    /// Of the host's last input.
+    private var last: ProcessorTurn?
+    /// Their lines and notifications leave with the host's next input.
+    private var unsent: [ProcessorTurn] = []
+
+    init(seed: UInt64) { random = SeededRandom(seed: seed) }
+
+    /// For a host.
+    var processor: any SimulatedProcessor { Hosted(watched: self) }
+    /// By the test clock.
+    var seconds: Int64 { last?.clock.seconds ?? 0 }
+
+    /// Its answer, which may be an error. Null until the host has started.
+    @discardableResult
+    func call(_ method: String, _ path: String, _ form: String = "") -> JSONValue {
+        guard let last, let key = last.accounts.first?.apiKey else { return .null }
+        var turn = ProcessorTurn(
+            now: last.now, clock: last.clock, origin: last.origin, accounts: last.accounts,
+            seed: random.next())
+        let request = WebRequest(
+            method, "/v1/\(path)?\(form)", headers: [("Authorization", "Bearer \(key)")])
+        let response = stripe.onRequest(request, fault: nil, &turn)
+        if method != "GET" { unsent.append(turn) }
+        return JSONValue(parsing: response.body) ?? .null
+    }
+
+    /// At most a hundred, the oldest first.
+    func list(_ path: String, _ query: String) -> [JSONValue] {
+        call("GET", path, query + "&limit=100")["data"].elements.reversed()
+    }
+
+    fileprivate func take(_ request: WebRequest, _ fault: CallFault?, _ turn: inout ProcessorTurn)
+        -> WebResponse
+    {
+        let fault = willTake(request) ?? fault
+        if request.method != "GET" { writes.append((request, turn.now)) }
+        return play(&turn) { stripe.onRequest(request, fault: fault, &$0) }
+    }
+
+    fileprivate func play<Value>(_ turn: inout ProcessorTurn, _ act: (inout ProcessorTurn) -> Value)
+        -> Value
+    {
+        let count = turn.notifications.count
+        for earlier in unsent {
+            turn.lines += earlier.lines
+            for (account, body, endpoint) in earlier.notifications {
+                turn.notify(account, body, endpoint: endpoint)
+            }
+        }
+        (last, unsent) = (turn, [])
+        let value = act(&turn)
+        for case (_, let body, let endpoint?) in turn.notifications[count...] {
+            didNotify(endpoint, JSONValue(parsing: body) ?? .null)
+        }
+        return value
+    }
+}
+
+private struct Hosted: SimulatedProcessor {
+    let watched: WatchedStripe
+
+    static func group(of request: WebRequest) -> MessageGroup { SimulatedStripe.group(of: request) }
+
+    static func headers(of notification: [UInt8], for account: ProcessorAccount, at now: Timestamp)
+        -> WebHeaders
+    {
+        SimulatedStripe.headers(of: notification, for: account, at: now)
+    }
+
+    func endpoint(_ id: String) -> (url: String, secret: String)? { watched.stripe.endpoint(id) }
+
+    func onRequest(_ request: WebRequest, fault: CallFault?, _ turn: inout ProcessorTurn)
+        -> WebResponse
+    {
+        watched.take(request, fault, &turn)
+    }
+
+    func onTime(_ turn: inout ProcessorTurn) { watched.play(&turn) { watched.stripe.onTime(&$0) } }
+
+    func onCommand(_ command: ProcessorCommand, _ turn: inout ProcessorTurn) -> Int {
+        watched.play(&turn) { watched.stripe.onCommand(command, &$0) }
+    }
+}
+
+extension Hosted {
+    init() { watched = WatchedStripe(seed: 0) }
+}

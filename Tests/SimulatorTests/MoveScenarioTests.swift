@@ -1,0 +1,16 @@
+import Simulator
+import Testing
+
+@Suite struct MoveScenarioTests {
+    @Test("a move bills each period once, through faults, a way back and restores", .tags(.long))
+    func moves() throws {
+        var seen: Set<String> = []
+        for seed in 2...6 as ClosedRange<UInt64> {
+            let verdict = try MoveScenario.run(seed: seed)
+            #expect(verdict.violations == [], "seed \(seed)")
+            #expect(verdict.counts["period_billed_here"] ?? 0 > 5, "seed \(seed)")
+            seen.formUnion(verdict.counts.keys)
+        }
+        #expect(Set(["left_at_stripe", "restored", "resumed_at_stripe"]).subtracting(seen) == [])
+    }
+}
