@@ -311,3 +311,18 @@ def test_the_scripts_frames_come_from_home(cluster: TwoJurisdictions, browser: B
     # Without a merchant there is no home, and so no field.
     with shop_page(browser, abroad, "pk_test_unknown") as (shop, _):
         assert "Invalid API Key" in shop.open().mount("card")["error"]["message"]
+
+
+def test_card_files_are_refused_abroad(cluster: TwoJurisdictions, tmp_path: Path) -> None:
+    file = yaml.safe_load((cluster.shop / cluster.home / "node.yaml").read_text())
+    admin = f"127.0.0.1:{cluster.ports[cluster.abroad][2]}"
+    asked = ["--merchant", file["merchants"][0]["id"], "--admin", admin]
+    message = tmp_path / "cards.asc"
+    message.write_text("-----BEGIN PGP MESSAGE-----\n")
+    for command in [
+        ("key", "create"),
+        ("import", message, "--dry-run"),
+        ("export", "--key", message, "--out", tmp_path / "out"),
+    ]:
+        done = run("cards", *command, *asked, "--operator", cluster.reader())
+        assert done.returncode == 75 and "stay in the jurisdiction" in done.stderr, done.stderr

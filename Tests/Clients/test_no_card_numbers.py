@@ -83,6 +83,9 @@ def test_edges_commands_and_devices_refuse_too(shop: ProcessorDemo) -> None:
     done = run("pay", "--amount", 500, "--card", cards.VISA, "--dir", shop.folder)
     assert done.returncode != 0 and "never takes card numbers" in done.stderr
     assert "--page" in done.stderr
+    merchant = must("merchants", "create", "--name", "Files", "--dir", shop.folder)["merchant"]
+    done = run("cards", "key", "create", "--merchant", merchant["id"], "--dir", shop.folder)
+    assert done.returncode != 0 and "takes no card numbers" in done.stderr
     answer = shop.post("/v1/devices", {"public_key": "x"})
     assert (answer.status, answer.error["code"]) == (403, CODE)
 
