@@ -416,6 +416,11 @@ bench-due: build setup ## Measure 100,000 records that are due at one moment, be
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_due.py $(ARGS)
 
+.PHONY: bench-cards
+bench-cards: build setup ## Measure the import and the export of a million cards, beside payments.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_cards.py $(ARGS)
+
 .PHONY: bench-firewall
 bench-firewall: build setup ## Measure the firewall's cost, its errors, and payments beside floods.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
