@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-
 from support.cards import MASTERCARD, REAL_LOOKING, VISA, find_card_numbers
 from support.demo import Demo, run
 from support.money import Merchant, operate
