@@ -642,8 +642,8 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "Archive", "CAllocations", "Clearing", "Cluster", "Connectors", "Deliveries",
-                "Dialects", "Environment",
+                "Archive", "CAllocations", "CardFiles", "CardText", "Clearing", "Cluster",
+                "Connectors", "Deliveries", "Dialects", "Environment",
                 "FraudLab", "ISO8583", "Insight", "Law", "Lifecycle", "Links", "Node", "Packs",
                 "Payments", "Primitives", "Queries", "Requests", "Resilience", "Risk", "Rules",
                 "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",

@@ -79,6 +79,31 @@ struct DebitTests {
         #expect("\(DebitOrder.collectionDay(ofOrderOn: try #require(CivilDay(ordered))))" == due)
     }
 
+    @Test("a debit names the former creditor of its mandate, unless that is the present one")
+    func amendment() throws {
+        var profile = try Sample.profile()
+        profile.creditorID = "DE98ZZZ09999999999"
+        let (now, euro) = (Timestamp(milliseconds: 0), try #require(Currency(code: "eur")))
+        for former in [nil, profile.creditorID, "IE11ZZZ305180"] {
+            let order = DebitOrder(
+                DebitReference(Self.reference, isRefund: false),
+                amount: Money(minorUnits: 100, currency: euro), payer: "Ada", address: nil,
+                merchant: "Shop",
+                mandate: .init(
+                    reference: "M", signed: CivilDay(now), isRecurrent: true, formerCreditor: former
+                ),
+                decided: now)
+            #expect(try DebitOrder(encoded: order.encoded) == order)
+            let bytes = order.document(iban: "DE89370400440532013000", from: profile, at: now)
+            let text = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
+            let amendment =
+                "</DtOfSgntr><AmdmntInd>true</AmdmntInd><AmdmntInfDtls><OrgnlCdtrSchmeId>"
+                + "<Id><PrvtId><Othr><Id>IE11ZZZ305180</Id>"
+            #expect(
+                text.contains(former == "IE11ZZZ305180" ? amendment : "</DtOfSgntr></MndtRltdInf>"))
+        }
+    }
+
     @Test("a creditor identifier is checked without its business code")
     func creditor() {
         let typed = Creditor(name: "", identifier: "de98 abc 0999 9999 999")

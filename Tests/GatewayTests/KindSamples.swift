@@ -57,6 +57,7 @@ enum KindSamples {
         let edits: [RecordEdit] = [
             .saveChart(Samples.merchant, SavedChart(name: "Refunds", choices: ["by=week"])),
             .setIdentityProvider(Samples.merchant, nil),
+            .cardFiles(Samples.merchant, isLive: true, .setKey(CardFileBookTests.key)),
             .privacy(.create(.export, [], fixes: false)),
         ]
         let edited = try edits.map {
