@@ -43,6 +43,22 @@ struct MandateTests {
         #expect(!ended.replacing(active).hasActiveMandate)
     }
 
+    @Test("a mandate names its former creditor until a debit has succeeded") func amendment() throws
+    {
+        var method = try account()
+        method.mandate = MandateState(
+            Mandate(reference: "M", accepted: Fixture.start, isMultiUse: true, formerCreditor: "C"))
+        var (walk, presence) = (PayerWalk(PayerWalk.debit), ConfirmationContext())
+        presence.regional = RegionalConfirmation(mandate: method.mandate?.mandate)
+        walk.run(.confirm(method: walk.method, presence, authenticates: false))
+        walk.accept()
+        #expect(method.following(walk.payment).mandate?.mandate.formerCreditor == "C")
+        let credit = PayerCredit(id: "E", amount: PayerWalk.amount, currency: "eur")
+        walk.run(.payer(.received(attempt: 0, [credit])))
+        let amended = method.following(walk.payment)
+        #expect(amended.hasActiveMandate && amended.mandate?.mandate.formerCreditor == nil)
+    }
+
     @Test("a method is stored with its mandate, and erased with it") func stored() throws {
         for method in [try account(isKept: false), try account(isKept: true).owned(by: .detached)] {
             #expect(try PaymentMethod(encoded: method.encoded) == method)

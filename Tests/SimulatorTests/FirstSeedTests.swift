@@ -28,6 +28,7 @@ import Testing
             (options.nodeCount, options.edgeCount) = (3, 2)
             return try GatewayScenario.run(seed: 1, options: options).violations
         },
+        Simulation("files of cards") { try CardFileScenario.run(seed: 1).violations },
         Simulation("founder") { try FounderScenario.run(seed: 1).violations },
         Simulation("full disk") { try FullDiskScenario.run(seed: 1) },
         Simulation("jurisdictions") { try JurisdictionScenario.run(seed: 1).violations },

@@ -121,12 +121,10 @@ struct RowFinder: Sendable {
         _ card: CardFacts, _ row: PlacedRow
     ) async throws(RowRefusal) -> PaymentMethodID? {
         let file = row.open.row
-        if let id = file.method {
-            guard await hasReferences() else { return nil }
-            if let name = StoredCardName(customer: file.customer, method: id) {
-                for entry in await replica.storedCards(named: name) where entry.owner == owner {
-                    return entry.method
-                }
+        guard await hasReferences() else { return nil }
+        if let name = file.method.flatMap({ StoredCardName(customer: file.customer, method: $0) }) {
+            for entry in await replica.storedCards(named: name) where entry.owner == owner {
+                return entry.method
             }
         }
         guard await replica.record(row.customer.id) != nil else { return nil }
@@ -136,15 +134,15 @@ struct RowFinder: Sendable {
             group: replica.group, kind: .method, owner: list, limit: AggregateQuery.limitMax)
         let fitting = await replica.list(query).compactMap(\.method).filter { method in
             guard let own = method.instrument.card, own.brand == card.brand,
-                own.lastFour == card.lastFour
+                own.lastFour == card.lastFour, method.reference != nil
             else { return false }
             guard file.method != nil else { return true }
             // Two ids that the shop goes on using are two objects, also for the same number.
             let isOther = row.method.alias != nil && method.id.stem.text.hasSuffix(Alias.mark)
-            return method.reference != nil && own.expiry == card.expiry && !isOther
+            return own.expiry == card.expiry && !isOther
         }
         if let same = fitting.first(where: { hasSameNumber($0, row.open) }) { return same.id }
-        let waiting = fitting.filter { $0.reference != nil && $0.sealedCard.isEmpty }
+        let waiting = fitting.filter(\.sealedCard.isEmpty)
         guard waiting.count <= 1 else { throw .ambiguous }
         return waiting.first?.id
     }

@@ -65,6 +65,8 @@ private enum PlayedWorld: String, CaseIterable {
     case methods
     /// Three nodes without card numbers, whose cards stay at Stripe and Adyen.
     case cards
+    /// Three nodes that import and export card files.
+    case files
     /// Three nodes that bill subscriptions, through faults and a restore.
     case billing
     /// Three nodes that take subscriptions over from Stripe.
@@ -143,6 +145,7 @@ private enum PlayedWorld: String, CaseIterable {
                 return try BillingScenario.run(seed: seed, stepCount: 4).violations.first
             case .move: return try MoveScenario.run(seed: seed).violations.first
             case .cards: return try SavedCardScenario.run(seed: seed).violations.first
+            case .files: return try CardFileScenario.run(seed: seed).violations.first
             case .releases: return try ReleaseScenario.run(seed: seed).violations.first
             case .growth: return try GrowthScenario.run(seed: seed).violations.first
             case .devices: return try DeviceScenario.run(seed: seed).violations.first

@@ -24,7 +24,7 @@ package struct SimulateCommand: ParsableCommand {
             SimulateReleasesCommand.self, SimulateRecordsCommand.self, SimulateRaftCommand.self,
             SimulateNodesCommand.self, SimulateReputationCommand.self, SimulateDevicesCommand.self,
             SimulateRestoreCommand.self, SimulateSavedCardsCommand.self,
-            SimulateBillingCommand.self, SimulateMoveCommand.self,
+            SimulateBillingCommand.self, SimulateMoveCommand.self, SimulateCardFilesCommand.self,
         ])
 
     package init() {}

@@ -93,7 +93,9 @@ extension ExportApproval {
             guard approvers.isComplete else { throw .incomplete }
             next.state = .spent(approvers, run: run, by: name, at: now, result: nil)
         case .withdrawn: throw .notApproved
-        case .spent: guard approvers(of: run) != nil else { throw .spent }
+        case .spent:
+            // The run repeats its request after a lost answer.
+            guard approvers(of: run) != nil else { throw .spent }
         }
         guard key == fingerprint else { throw .otherFingerprint }
         return next

@@ -277,6 +277,7 @@ final class SimulatedNode: @unchecked Sendable {
             if let archive {
                 environment.archive = (archive, incarnation.makeWorker(), incarnation.makeWorker())
             }
+            environment.fileCipher = (ToyCipher(), incarnation.makeWorker())
             parts = (configuration, vault)
             let node = try Node(configuration, seat, in: environment)
             running = node
