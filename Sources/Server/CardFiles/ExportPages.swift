@@ -58,7 +58,7 @@ struct ExportPages: Sendable {
                     line: 0, customer: customer, method: name,
                     isDefault: details.defaultMethod == method.id, contact: details.contact,
                     billing: method.billing, description: details.description,
-                    metadata: details.metadata, kind: try kind(of: method, creditor: creditor))
+                    kind: try kind(of: method, creditor: creditor))
                 page.rows.append(
                     SealedRow(row: row, sealed: method.sealedCard, sealedFor: method.id))
                 byteCount += row.encoded.count + method.sealedCard.count

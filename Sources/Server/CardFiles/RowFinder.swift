@@ -73,12 +73,15 @@ struct RowFinder: Sendable {
 
     private func name(_ open: OpenRow) -> PlacedRow {
         let row = open.row
+        // An account may have several mandates.
+        let mandate = if case .debit(let reference, _, _) = row.kind { reference } else { "" }
+        let facts = [open.instrument.fingerprint, mandate, row.customer].joined(separator: "\n")
         let method =
             row.method.map { target($0, .method, prefixes: ["pm_", "card_", "src_"]) }
             ?? RowTarget(
                 id: RecordID(
                     .method,
-                    owner.stem(of: "file number:\(open.instrument.fingerprint):\(row.customer)")))
+                    owner.stem(of: "file number:\(facts)")))
         return PlacedRow(
             open: open, customer: target(row.customer, .customer, prefixes: ["cus_"]),
             method: method)

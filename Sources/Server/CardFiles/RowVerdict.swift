@@ -22,7 +22,7 @@ package enum RowVerdict: Hashable, Sendable {
     package static func decide(
         _ row: FileRow, as bare: PaymentMethod, found: PaymentMethod?, hasSameNumber: Bool
     ) throws(RowRefusal) -> RowVerdict {
-        guard let found else { return .create(try completed(bare, by: row)) }
+        guard let found else { return .create(try completed(bare, by: row, at: bare.created)) }
         guard found.owner != .detached, found != found.erased else { throw .deleted }
         guard found.instrument.kind == bare.instrument.kind,
             found.customer == bare.customer || found.reference?.name.customer == row.customer
@@ -42,19 +42,21 @@ package enum RowVerdict: Hashable, Sendable {
             case .regional, .processorPage: nil
             }
         guard let next else { throw .otherNumber }
-        return .join(try completed(next, by: row))
+        return .join(try completed(next, by: row, at: bare.created))
     }
 
     /// The same version, with the facts of the row that it lacks.
     private static func completed(
-        _ method: PaymentMethod, by row: FileRow
+        _ method: PaymentMethod, by row: FileRow, at now: Timestamp
     ) throws(RowRefusal) -> PaymentMethod {
         var next = method
         switch row.kind {
         case .card(_, let networkID):
             next.networkTransactionID = method.networkTransactionID ?? networkID
         case .debit(let reference, let signed, let creditor):
-            let fresh = signed.map {
+            // Banks reject a day in the future, though a test clock or a time zone may be there.
+            let latest = CivilDay(now).advanced(by: 1)
+            let fresh = signed.flatMap { $0 <= latest || !method.isLive ? $0 : nil }.map {
                 MandateState(Mandate(reference: reference, accepted: $0.start, isMultiUse: true))
             }
             guard let state = method.mandate ?? fresh else { throw .needsMandateDate }

@@ -69,7 +69,8 @@ package struct RunFault: Error, Hashable, Sendable {
         let sentences = refusal.message.dropLast().split(separator: ". ", maxSplits: 1)
             .map { $0.prefix(1).lowercased() + $0.dropFirst() }
         self.init(
-            .refused, sentences[0], remedy: sentences.dropFirst().first ?? "see sunny cards status")
+            refusal == .archiveIsAway ? .unavailable : .refused, sentences[0],
+            remedy: sentences.dropFirst().first ?? "see sunny cards status")
     }
 
     static let silentShard = RunFault(
