@@ -11,6 +11,7 @@ import pytest
 import stripe
 from sepaxml import SepaDD
 from support import wire
+from support.card_imports import importer
 from support.demo import Demo, address, run
 from support.iso20022 import assert_valid, leaves, version_of
 from support.money import DISPUTE_FEE, Merchant, advance, breaks
@@ -83,6 +84,29 @@ def play(demo: Demo, order: bytes, act: str) -> None:
     reference = dict(leaves(order))["GrpHdr/MsgId"].split("-")[1]
     base = address(demo.acquirer["address"])
     assert wire.send(base, "POST", f"/payer/{reference}", {"act": act}).status == 200
+
+
+@pytest.mark.long
+def test_an_imported_mandate_names_its_former_creditor_once(bank: Demo, tmp_path: Path) -> None:
+    shop, former = Merchant(bank, "manual"), "DE79ZZZ01234567890"
+    ids = {"customer": "cus_NffrFeUfNV2Hib", "payment_method": "pm_1MqLiJLkdIwHu7ixUEgbFdYF"}
+    header = "customer_id,payment_method_id,owner_name,iban,mandate_reference"
+    content = f"{header}\n{','.join(ids.values())},Zoë Müller,{IBAN},OLD-7\n".encode()
+    imported = importer(bank, shop.id, tmp_path)
+    assert imported(content)[0]["reason"] == "needs_mandate_date"
+    (line,) = imported(content, "--signed-on", "2021-03-04", "--creditor", former)
+    assert ids.items() <= line.items()
+    sale = {"amount": 1050, "currency": "eur", "confirm": True, "off_session": True, **ids}
+    for amendment in (["true", former, "SEPA"], []):
+        with intercepted(bank) as orders:
+            payment = shop.v1.payment_intents.create(
+                {**sale, "payment_method_types": ["sepa_debit"]}
+            )
+        terms = [text for path, text in leaves(orders[0]) if "MndtRltdInf" in path]
+        assert terms == ["OLD-7", "2021-03-04", *amendment]
+        play(bank, orders[0], "pay")
+        awaited(shop, payment.id, "succeeded")
+        assert_valid(orders[0])
 
 
 def test_an_order_is_the_one_that_sepaxml_writes(bank: Demo) -> None:

@@ -12,7 +12,9 @@ import requests
 import stripe
 from support import cards
 from support.amounts import next_amount
+from support.card_imports import importer
 from support.money import Merchant, advance, operate
+from support.openpgp import stripe_cards
 from support.processor_pages import ENTRIES
 from support.processors import KINDS, Processor, ProcessorDemo, running_demo
 from support.waiting import eventually
@@ -327,6 +329,31 @@ def test_an_added_number_pays_until_the_processor_has_another(
     act(own, "replace", other)
     act(own, "remove", other)
     assert len(events(v1, "payment_method.detached", replaced)) == 1
+
+
+def test_a_files_number_joins_its_card(
+    shop: ProcessorDemo, v1: Any, own: Processor, tmp_path: Path
+) -> None:
+    references = [save_outside(own) for _ in range(4)]
+    named, single, twin = (attach(v1, bring_in(v1, it)) for it in references[:3])
+    v1.payment_methods.attach(bring_in(v1, references[3]).id, {"customer": twin.customer})
+    at_processor = references[0]["customer"], references[0]["payment_method"]
+    rows = [
+        (*at_processor, cards.MASTERCARD, "other_number"),
+        (*at_processor, cards.VISA, named.id),
+        (single.customer, "", cards.VISA, single.id),
+        (twin.customer, "", cards.VISA, "ambiguous"),
+        (single.customer, twin.id, cards.VISA, "id_taken"),
+    ]
+    content = stripe_cards({"id": it[0], "card.id": it[1], "card.number": it[2]} for it in rows)
+    imported = importer(shop, shop.description["merchant"], tmp_path)
+    for outcome in ("joined", "unchanged"):
+        lines = imported(content)
+        assert [it["payment_method"] or it["reason"] for it in lines] == [it[3] for it in rows]
+        assert [it["outcome"] for it in lines[1:3]] == [outcome, outcome]
+    assert v1.payment_methods.retrieve(named.id).card.fingerprint == named.card.fingerprint
+    act(own, "remove", at_processor[1])
+    assert charge(v1, named).status == "succeeded"
 
 
 def test_a_closed_merchants_cards_go_after_a_week(shop: ProcessorDemo, shared: Processor) -> None:
