@@ -9,6 +9,7 @@ import pytest
 
 CASES = {name: ["shops/cases.py", "-k", name] for name in ("tryton", "djstripe", "month")}
 CASES["customers"] = ["shops/customers.py"]
+CASES["moving"] = ["shops/moving.py"]
 CASES["saved_cards"] = ["shops/saved_cards.py"]
 CASES["subscriptions"] = ["shops/subscriptions.py"]
 

@@ -68,8 +68,10 @@ class Served:
 
 
 @contextmanager
-def serving(program: str, folder: Path, api: str, key: str, publishable: str) -> Iterator[Served]:
-    with launch(program, "serve", folder, api, key, publishable) as process:
+def serving(
+    program: str, folder: Path, api: str, key: str, publishable: str, command: str = "serve"
+) -> Iterator[Served]:
+    with launch(program, command, folder, api, key, publishable) as process:
         try:
             yield Served(process, folder)
         finally:

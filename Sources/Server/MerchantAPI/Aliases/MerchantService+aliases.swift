@@ -50,6 +50,21 @@ extension MerchantService {
         return nil
     }
 
+    /// Programs such as dj-stripe name their account at Stripe in every request. Any other is
+    /// refused, so that a request for a connected account never acts on the platform's.
+    func confirm(
+        _ account: String, isOf caller: Caller, by deadline: MonotonicInstant
+    ) async throws(APIError) {
+        let owner = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
+        let stem = owner.stem(ofImported: account)
+        guard knownNames[owner, stem] != account else { return }
+        let reader = MerchantReader(service: self, caller: caller, deadline: deadline)
+        guard try await ResolvedIDs([account], by: reader)[account] != nil else {
+            throw .otherAccount("Stripe-Account")
+        }
+        knownNames[owner, stem] = account
+    }
+
     /// Nil for a read that the shard does not pass on, as its customer has moved meanwhile.
     private func pass(
         _ request: PassedRequest, by reader: MerchantReader, _ exchange: Exchange

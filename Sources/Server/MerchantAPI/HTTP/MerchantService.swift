@@ -221,6 +221,9 @@ public actor MerchantService {
         if let proof = caller.proof {
             try await spend(proof, at: caller.merchant, by: exchange.deadline)
         }
+        if let account = exchange.headers.foreignAccount(in: gateway.clusterVersion) {
+            try await confirm(account, isOf: caller, by: exchange.deadline)
+        }
         exchange.admitted = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
 
         var parameters = try screenedParameters(of: exchange, for: match.route)

@@ -52,8 +52,8 @@ package struct RouteCheck: Sendable {
         try caller.requirePermission(for: route)
     }
 
-    static let accountHeader = Self { (_, caller, _, exchange) throws(APIError) in
-        try exchange.headers.check(caller)
+    static let accountHeader = Self { (service, caller, _, exchange) throws(APIError) in
+        try exchange.headers.check(caller, in: service.gateway.clusterVersion)
     }
 
     static let orderedFault = Self { (service, caller, _, exchange) throws(APIError) in

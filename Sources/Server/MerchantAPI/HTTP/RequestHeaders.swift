@@ -1,4 +1,5 @@
 import Payments
+import Primitives
 
 /// The settings in the headers of a request, beside its key.
 struct RequestHeaders: Sendable {
@@ -42,16 +43,25 @@ struct RequestHeaders: Sendable {
         guard request.header("stripe-context") == nil else { throw .otherAccount("Stripe-Context") }
     }
 
+    /// An account that is named by an id from Stripe. Only its shard knows whether it has moved in.
+    func foreignAccount(in version: ClusterVersion) -> String? {
+        guard let account, version.supports(.moving), account.hasPrefix("acct_"),
+            MerchantID(account) == nil, account.utf8.count <= Alias.foreignByteCountMax
+        else { return nil }
+        return account
+    }
+
     /// A key acts for its own account only, which a request may name.
-    func check(_ caller: Caller) throws(APIError) {
-        guard account == nil || account == caller.merchant.description else {
+    func check(_ caller: Caller, in version: ClusterVersion) throws(APIError) {
+        guard [nil, caller.merchant.description, foreignAccount(in: version)].contains(account)
+        else {
             throw .otherAccount("Stripe-Account")
         }
     }
 }
 
 extension APIError {
-    fileprivate static func otherAccount(_ header: String) -> APIError {
+    static func otherAccount(_ header: String) -> APIError {
         .invalid(
             "The \(header) header names another account than that of the key: a key only acts for "
                 + "the account that it belongs to.")

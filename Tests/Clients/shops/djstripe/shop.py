@@ -2,6 +2,7 @@
 
 With `serve` it takes commands instead: it saves a member's card by Checkout, and charges it later.
 With `subscribe` it prints a subscription's status and invoices after each step of its life.
+With `before_move` it fills a database file from Stripe, and with `after_move` it serves from that.
 """
 
 import json
@@ -22,11 +23,12 @@ from django.core.wsgi import get_wsgi_application
 from front import Front
 
 stripe.api_key = os.environ["STRIPE_SECRET_KEY"]
+DATABASE = "shop.sqlite" if sys.argv[1].endswith("_move") else ":memory:"
 settings.configure(
     SECRET_KEY="test",
     ALLOWED_HOSTS=["127.0.0.1", "127.0.0.2"],
     INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes", "djstripe"],
-    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": DATABASE}},
     # Its migrations take half a minute, and end in the same tables.
     MIGRATION_MODULES=dict.fromkeys(["auth", "contenttypes", "djstripe"]),
     ROOT_URLCONF="djstripe.urls",
@@ -59,10 +61,10 @@ def listen():
     return server
 
 
-def subscribe(base):
+def subscribe(base, events=("*",)):
     name = str(uuid.uuid4())
     endpoint = stripe.WebhookEndpoint.create(
-        url=f"{base}/webhook/{name}/", enabled_events=["*"], metadata={"djstripe_uuid": name}
+        url=f"{base}/webhook/{name}/", enabled_events=list(events), metadata={"djstripe_uuid": name}
     )
     model("WebhookEndpoint").sync_from_stripe_data(endpoint)
 
@@ -187,6 +189,44 @@ def serve():
     front.serve(application, ask_for_card, cards, charge, tables, sync)
 
 
+def rows():
+    """The primary keys by id, of the objects that move."""
+    names = ["Customer", "PaymentMethod", "Product", "Price", "Subscription", "SubscriptionItem"]
+    return {name: dict(model(name).objects.values_list("id", "pk")) for name in names}
+
+
+def before_move():
+    subscribe(
+        "http://127.0.0.1:1", [f"customer.subscription.{it}" for it in ("updated", "deleted")]
+    )
+    for one in stripe.Subscription.list(status="all", limit=100).auto_paging_iter():
+        model("Subscription").sync_from_stripe_data(one)
+    endpoint = model("WebhookEndpoint").objects.get()
+    return {"rows": rows(), "endpoint": endpoint.id}
+
+
+def after_move():
+    """It changes its key and gets a second endpoint, as the manual says."""
+    model("APIKey").objects.update(secret=stripe.api_key)
+    front = Front()
+    subscribe(front.base, model("WebhookEndpoint").objects.get().enabled_events)
+
+    def subscriptions():
+        failed = model("WebhookEventTrigger").objects.filter(processed=False)
+        return {
+            "failed": [it.traceback or "a signature is wrong" for it in failed[:1]],
+            "states": {
+                it.id: [it.status, it.stripe_data["items"]["data"][0]["current_period_end"]]
+                for it in model("Subscription").objects.all()
+            },
+        }
+
+    def cancel(name):
+        model("Subscription").objects.get(id=name).cancel(at_period_end=True)
+
+    front.serve(get_wsgi_application(), rows, subscriptions, cancel)
+
+
 def sync(*further):
     """dj-stripe reports what it cannot read, and goes on."""
     with open("sync.log", "w") as log, open("errors.log", "w+") as errors:
@@ -196,7 +236,13 @@ def sync(*further):
         assert not (text := errors.read()), text[:2000]
 
 
+if sys.argv[1] == "after_move":
+    after_move()
+    sys.exit()
 model("APIKey").objects.get_or_create_by_api_key(stripe.api_key)
+if sys.argv[1] == "before_move":
+    print(json.dumps(before_move()))
+    sys.exit()
 if sys.argv[1] == "serve":
     serve()
     sys.exit()

@@ -1,0 +1,352 @@
+"""`sunny move` against the simulated Stripe, and its bad input."""
+
+import itertools
+import json
+import os
+import pty
+import re
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import jsonschema_rs
+import pytest
+import yaml
+from playwright.sync_api import Browser, expect
+from support.apps import App
+from support.browser import visitor
+from support.console import join
+from support.console_pages import DESK, Tab
+from support.demo import Demo, binary, run
+from support.hooks import HookServer, hook_server
+from support.machines import commands
+from support.made_cluster import free_ports
+from support.money import Merchant, operate
+from support.processors import ACCOUNTS, ProcessorDemo
+from support.stripe_account import StripeAccount
+from support.waiting import eventually
+
+# Without a link to Stripe
+
+
+@pytest.fixture(scope="module")
+def unlinked(demo: Demo) -> StripeAccount:
+    eventually(lambda: demo.get("/v1/moves/current").status == 200)
+    return StripeAccount(demo.base, demo.key)
+
+
+@pytest.mark.parametrize(
+    ("form", "param"),
+    [
+        ({}, "kind"),
+        ({"kind": "out"}, "kind"),
+        ({"kind": "cut_over"}, "confirm"),
+        ({"kind": "back", "confirm": True, "dry_run": True}, "confirm"),
+        ({"kind": "copy", "share": {"percent": 5}}, "share"),
+        ({"kind": "copy", "old_endpoint": "we_1"}, "old_endpoint"),
+        ({"kind": "cut_over", "confirm": True, "share": ""}, "share"),
+        ({"kind": "cut_over", "confirm": True, "share": {"customers": ""}}, "share"),
+        ({"kind": "cut_over", "confirm": True, "share": {"percent": 0}}, "share"),
+        (
+            {"kind": "back", "confirm": True, "share": {"percent": 5, "customers": ["cus_1"]}},
+            "share",
+        ),
+        (
+            {"kind": "back", "confirm": True, "share": {"customers": ["cus_/.."]}},
+            "share[customers]",
+        ),
+        ({"kind": "cut_over", "confirm": True, "old_endpoint": "we_1?a"}, "old_endpoint"),
+        ({"kind": "cut_over", "confirm": True, "endpoint": "we_1"}, "endpoint"),
+    ],
+)
+def test_a_wrong_order_names_its_parameter(
+    unlinked: StripeAccount, form: dict[str, Any], param: str
+) -> None:
+    answer = unlinked.send("POST", "moves", **form)
+    assert (answer.status, answer.error["param"]) == (400, param)
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [
+        ("in", "no such link to Stripe"),
+        ("cut-over", "confirm it with --yes"),
+        ("back --percent 5 --customer cus_1", "either --percent or --customer"),
+        ("cut-over --percent 0", "--percent takes 1 to 100"),
+        ("stop", "No move has begun"),
+    ],
+)
+def test_a_command_says_what_is_missing(
+    demo: Demo, unlinked: StripeAccount, words: str, message: str
+) -> None:
+    done = run("move", *words.split(), "--dir", demo.folder)
+    assert done.returncode == 64 and message in done.stderr, done.stderr
+    assert unlinked.get("moves/current")["run"] is None
+
+
+def test_an_app_cannot_move_and_a_narrow_key_cannot_redirect_events(demo: Demo) -> None:
+    shop = Merchant(demo)
+    key = operate(demo, "keys", "create", shop.id, "--access", "moves:write")["secret_key"]
+    answer = StripeAccount(demo.base, key).send("POST", "moves", kind="cut_over", confirm=True)
+    assert answer.status == 403 and "events:read" in answer.error["message"]
+    token = App(demo, Merchant(demo).id).tokens(join(demo, shop.id))["access_token"]
+    answer = StripeAccount(demo.base, token).send("POST", "moves", kind="copy")
+    assert answer.status == 403 and "An app cannot move" in answer.error["message"]
+
+
+# With the simulated Stripe
+
+_numbers = itertools.count()
+
+
+class Shop(Merchant):
+    """A merchant with an account of its own at the simulated Stripe, and an endpoint on each side."""
+
+    def __init__(self, demo: ProcessorDemo, hooks: HookServer):
+        super().__init__(demo)
+        self.stripe, self.hooks = demo.processor("stripe"), hooks
+        self.account = f"acct_shop{next(_numbers)}"
+        self.there = StripeAccount(self.stripe.base, self.roll_key())
+        self.store_key()
+        self.here = StripeAccount(demo.base, self.key)
+        self.endpoint = self.here.post("webhook_endpoints", url=hooks.url, enabled_events=["*"])
+
+    def roll_key(self) -> str:
+        """Stripe refuses the one before."""
+        key = f"sk_test_shop{next(_numbers)}"
+        others = [it for it in self.stripe.accounts if it["name"] != self.account]
+        self.stripe.set_accounts(
+            [*others, ACCOUNTS["stripe"] | {"name": self.account, "api_key": key}]
+        )
+        return key
+
+    def store_key(self) -> None:
+        file = self.demo.folder.parent / "stripe.env"
+        file.write_text(f"api_key={self.there.key}\nnotice_secret=whsec_simulated\n")
+        where = [self.stripe.id, "--merchant", self.id, "--file", file]
+        operate(self.demo, "links", "credentials", "set", *where)
+
+    def old_endpoint(self) -> str:
+        return self.there.post("webhook_endpoints", url=self.hooks.url, enabled_events=["*"])["id"]
+
+    def command(self, *words: object) -> list[str]:
+        return ["move", *map(str, words), "--api", self.demo.base, "--key", self.key]
+
+    def move(self, *words: object) -> dict[str, dict[str, Any]]:
+        """The report of a run that has to end, by type."""
+        done = run(*self.command(*words), "-o", "json")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return {it["type"]: it for it in json.loads(done.stdout)["run"]["report"]}
+
+    def findings(self) -> dict[str, str]:
+        return {it["stripe_id"]: it["reason"] for it in self.here.all("moves/current/findings")}
+
+    def run(self) -> dict[str, Any]:
+        return self.here.get("moves/current")["run"]
+
+    def is_marked(self, subscription: dict[str, Any]) -> bool:
+        found = self.there.get(f"subscriptions/{subscription['id']}")
+        return found["cancel_at_period_end"] and "sunny_move" in found["metadata"]
+
+
+@pytest.fixture(scope="module")
+def linked(module_path: Path) -> Iterator[ProcessorDemo]:
+    demo = ProcessorDemo(module_path / "demo", "stripe:merchant")
+    try:
+        yield demo.start()
+    finally:
+        demo.stop()
+
+
+@pytest.fixture
+def shop(linked: ProcessorDemo) -> Iterator[Shop]:
+    with hook_server() as hooks:
+        yield Shop(linked, hooks)
+    linked.processor("stripe").control("reset")
+
+
+def assert_documented(demo: Demo, name: str, value: Any) -> None:
+    components = yaml.load(demo.get("/openapi.yaml").body, yaml.CSafeLoader)["components"]
+    schema = {"$ref": f"#/components/schemas/{name}", "components": components}
+    jsonschema_rs.Draft202012Validator(schema).validate(value)
+
+
+@pytest.mark.long
+def test_a_dry_run_foretells_the_copy_and_a_second_copy_takes_only_changes(shop: Shop) -> None:
+    made = shop.there.fill(14)
+    taxed = shop.there.subscribe(automatic_tax={"enabled": True})
+    calls = len(shop.stripe.traffic("call"))
+    foretold = shop.move("in", "--dry-run")
+    assert shop.here.all("customers") == shop.here.all("products") == []
+    assert (foretold["subscription"]["new"], shop.findings()[taxed["id"]]) == (14, "unsupported")
+    assert_documented(shop.demo, "MoveFindingList", shop.here.get("moves/current/findings"))
+
+    assert shop.move("in") == foretold
+    assert {it.method for it in shop.stripe.traffic("call")[calls:]} == {"GET"}
+    assert_documented(shop.demo, "Move", shop.here.get("moves/current"))
+    copies = {it["id"]: it["status"] for it in shop.here.all("subscriptions", status="all")}
+    assert copies == {it["id"]: it["status"] for it in made}
+
+    shop.there.post(f"customers/{made[0]['customer']}", name="Grace")
+    again = shop.move("in")
+    assert {name: it["changed"] for name, it in again.items() if it["changed"]} == {"customer": 1}
+    assert not any(it["new"] for it in again.values())
+    assert shop.here.get(f"customers/{made[0]['customer']}")["name"] == "Grace"
+    assert shop.here.all("events") == shop.hooks.received == []
+
+    for account, status in {shop.account: 200, "acct_connected": 400}.items():
+        headers = {"Authorization": f"Bearer {shop.key}", "Stripe-Account": account}
+        assert shop.demo.send("GET", "/v1/customers", headers=headers).status == status
+
+
+@pytest.mark.long
+def test_an_id_that_the_merchant_has_already_is_not_overwritten(shop: Shop) -> None:
+    shop.here.post("products", id="tea", name="Ours")
+    shop.there.post("products", id="tea", name="Theirs")
+    terms = {"currency": "usd", "unit_amount": 900, "recurring": {"interval": "month"}}
+    price = shop.there.post("prices", product="tea", **terms)["id"]
+    one = shop.there.subscribe(items=[{"price": price}])
+    shop.move("in")
+    reasons = {"tea": "id_taken", price: "dependency", one["id"]: "dependency"}
+    assert reasons.items() <= shop.findings().items()
+    assert shop.here.get("products/tea")["name"] == "Ours"
+    assert shop.move("cut-over", "--yes")["customer"]["staying"] == 1
+    assert not shop.is_marked(one)
+
+
+@pytest.mark.long
+def test_a_copy_outlasts_a_revoked_key_a_crash_and_changes_at_stripe(shop: Shop) -> None:
+    made = [shop.there.subscribe() for _ in range(40)]
+    shop.stripe.control("delay all 100")
+    copying = subprocess.Popen(
+        [binary(), *shop.command("in")], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    )
+    eventually(lambda: (shop.run() or {}).get("phase") == "customers")
+    shop.stripe.control("401 all")
+    _, complaint = copying.communicate(timeout=60)
+    assert copying.returncode == 1 and "Stripe has refused the key" in complaint, complaint
+    assert (shop.run()["status"], shop.run()["stop_code"]) == ("stopped", "key_refused")
+
+    shop.stripe.control("reset")
+    shop.there.key = shop.roll_key()
+    shop.store_key()
+    shop.there.call("DELETE", f"customers/{made.pop(0)['customer']}")
+    made.append(shop.there.subscribe())
+    number = shop.run()["number"]
+    shop.stripe.control("delay all 100")
+    assert shop.here.post("moves", kind="copy")["run"]["number"] == number
+    shop.demo.kill_node()
+    shop.stripe.control("reset")
+    shop.demo.restart_node()
+    eventually(lambda: shop.run()["status"] == "done", within=60)
+    assert {it["id"] for it in shop.here.all("subscriptions")} == {it["id"] for it in made}
+    assert shop.here.all("invoices") == shop.here.all("payment_intents") == []
+
+
+@pytest.mark.long
+def test_a_cut_over_waits_for_other_endpoints_and_for_a_yes(shop: Shop) -> None:
+    one, old, other = shop.there.subscribe(), shop.old_endpoint(), shop.old_endpoint()
+    shop.move("in")
+    words = shop.command("cut-over", "--old-endpoint", old)
+    refused = run(*words, "--yes")
+    assert refused.returncode == 1 and "Another webhook endpoint" in refused.stderr
+    assert other in refused.stdout
+    shop.there.post(f"webhook_endpoints/{other}", disabled=True)
+
+    for answer, code in ((b"\n", 1), (b"y\n", 0)):
+        assert not shop.is_marked(one)
+        assert shop.there.get(f"webhook_endpoints/{old}")["status"] == "enabled"
+        keyboard, terminal = pty.openpty()
+        os.write(keyboard, answer)
+        done = subprocess.run(
+            [binary(), *words], stdin=terminal, capture_output=True, timeout=60, check=False
+        )
+        os.close(keyboard), os.close(terminal)
+        assert done.returncode == code and b"Cut 1 test customer over? [y/N]" in done.stderr
+    assert shop.is_marked(one)
+    assert shop.there.get(f"webhook_endpoints/{old}")["status"] == "disabled"
+    assert_documented(shop.demo, "Move", shop.here.get("moves/current"))
+
+
+@pytest.mark.long
+def test_a_share_moves_and_goes_back_with_its_changes(shop: Shop) -> None:
+    ada, bob, cyd = (shop.there.subscribe() for _ in range(3))
+    shop.there.post(
+        f"customers/{ada['customer']}/balance_transactions", amount=-700, currency="usd"
+    )
+    old = shop.old_endpoint()
+    shop.move("in")
+    share = ["--customer", ada["customer"], "--customer", bob["customer"]]
+    assert shop.move("cut-over", *share, "--old-endpoint", old, "--yes")["customer"]["changed"] == 2
+    assert [shop.is_marked(it) for it in (ada, bob, cyd)] == [True, True, False]
+    balances = [it.get(f"customers/{ada['customer']}")["balance"] for it in (shop.there, shop.here)]
+    assert balances == [0, -700]
+    assert ada["id"] in json.dumps(operate(shop.demo, "audit"))
+
+    # Only the event of the customer that Stripe still bills reaches the shop, signed anew.
+    shop.there.call("DELETE", f"subscriptions/{cyd['id']}")
+    events = eventually(lambda: shop.hooks.events(shop.endpoint["secret"]))
+    heard = [(it.type, it.data.object.id) for it in events]
+    assert heard == [("customer.subscription.deleted", cyd["id"])]
+
+    shop.here.post(f"subscriptions/{ada['id']}", metadata={"tea": "green"})
+    more = {"items": [{"id": bob["items"]["data"][0]["id"]}], "proration_behavior": "none"}
+    more["items"][0]["quantity"] = 2
+    shop.here.post(f"subscriptions/{bob['id']}", **more)
+    shop.move("back", "--yes")
+    assert shop.findings() == {bob["customer"]: "changed_here"}
+    assert [shop.is_marked(it) for it in (ada, bob)] == [False, True]
+    assert shop.there.get(f"subscriptions/{ada['id']}")["metadata"] == {"tea": "green"}
+    assert shop.there.get(f"customers/{ada['customer']}")["balance"] == -700
+    assert shop.there.get(f"webhook_endpoints/{old}")["status"] == "disabled"
+
+    more["items"][0]["quantity"] = 1
+    shop.here.post(f"subscriptions/{bob['id']}", **more)
+    shop.move("back", "--yes")
+    assert not shop.is_marked(bob)
+    left = [(it["id"], it["status"]) for it in shop.there.all("webhook_endpoints")]
+    assert left == [(old, "enabled")]
+
+
+@pytest.mark.long
+def test_the_console_starts_a_dry_run_and_shows_its_report(shop: Shop, browser: Browser) -> None:
+    shop.there.subscribe()
+    taxed = shop.there.subscribe(automatic_tax={"enabled": True})
+    with visitor(browser, viewport=DESK, locale="en-US") as page:
+        tab = Tab(page, shop.demo)
+        tab.adopt(join(shop.demo, shop.id))
+        tab.open("move")
+        expect(tab.main).to_contain_text("No move has begun")
+        tab.act("Copy from Stripe")
+        eventually(lambda: shop.run()["status"] == "done")
+        tab.open("move")
+        expect(tab.main).to_contain_text("Copy (dry run)")
+        expect(tab.row("Subscriptions").locator("td")).to_have_text(["Subscriptions", *"1001"])
+        expect(tab.row(taxed["id"])).to_contain_text("automatic_tax")
+        tab.review("move")
+    assert shop.here.all("customers") == []
+
+
+@pytest.mark.long
+def test_the_guide_leads_through_a_whole_move(tmp_path: Path) -> None:
+    script = commands("integrate/moving-in.md").replace("4242", str(free_ports(1)[0]))
+    script = script.replace("--detach", "--detach --nodes 1 --software-vault")
+    script = script.replace("--old-endpoint $old\n", "--old-endpoint $old --yes\n")
+    try:
+        done = subprocess.run(
+            ["timeout", "180", "bash", "-ec", f"trap 'kill $(jobs -p) || true' EXIT\n{script}"],
+            cwd=tmp_path,
+            env=os.environ | {"PATH": f"{Path(binary()).parent}:{os.environ['PATH']}"},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+    finally:
+        run("demo", "stop", "--dir", tmp_path / "demo-move")
+    assert done.returncode == 0, done.stdout + done.stderr
+    printed = iter(re.sub(r"sub_\w+", "sub_…", done.stdout).splitlines())
+    guide = (Path(__file__).parents[2] / "docs/integrate/moving-in.md").read_text()
+    for kind, text in re.findall(r"(?ms)^```(\w*)\n(.*?)^```$", guide):
+        for line in text.splitlines() if not kind else []:
+            assert line == "…" or any(it.split() == line.split() for it in printed), done.stdout
