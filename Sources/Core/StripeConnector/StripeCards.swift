@@ -1,6 +1,6 @@
 import Connectors
-import Payments
-import WebWire
+package import Payments
+package import WebWire
 
 /// The calls about the payment methods that Stripe keeps with its customers.
 struct StripeCards: StoredCardCalls {
@@ -74,7 +74,7 @@ extension ProcessorCard {
     }
 
     /// Nil unless the payment method is a card that is attached to a customer.
-    static func attached(stripe method: JSONValue) -> ProcessorCard? {
+    package static func attached(stripe method: JSONValue) -> ProcessorCard? {
         StoredCardName(stripe: method, customer: method["customer"]).flatMap {
             read(stripe: method["card"], stored: $0)
         }

@@ -78,6 +78,13 @@ package actor LinkDirectory: LoopActor {
 
     package nonisolated var allLinks: [LinkOptions] { parts.options }
 
+    /// Asks the peers before it says no, as this node may have just started.
+    package nonisolated func hasCredential(at link: String, of account: MerchantID?) async -> Bool {
+        if credentials.credential(of: link, merchant: account) != nil { return true }
+        await credentials.refresh()
+        return credentials.credential(of: link, merchant: account) != nil
+    }
+
     /// The links that collect debits at a bank, whose statements are their books.
     package nonisolated var linksWithStatements: [LinkOptions] {
         parts.options.filter { $0.web == nil && $0.methods == [.sepaDebit] }

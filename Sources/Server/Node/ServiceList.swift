@@ -9,6 +9,8 @@ import Keyring
 import Lifecycle
 import Links
 import MerchantAPI
+import Mover
+import Payments
 import Primitives
 import Queries
 import Setups
@@ -62,6 +64,7 @@ struct ServiceList: ServiceSource {
             PrivacyService(shard),
             NoticeService(shard),
             StoredCardService(shard),
+            MoverService(shard),
             CardFileService(shard, vault: cards),
             Treasury(shard, exchange: exchange),
             webhooks.map { DeliveryService(shard, parts: $0) },
@@ -77,7 +80,16 @@ struct ServiceList: ServiceSource {
         _ query: MerchantQuery, by asker: MerchantAsker, from replica: Replica<GatewayMachine>,
         _ gateway: ShardGateway?, deadline: MonotonicInstant
     ) async -> QueryReply {
-        await replica.answer(query, by: asker, ListScan(replica, gateway, deadline: deadline))
+        let scan = ListScan(replica, gateway, deadline: deadline)
+        guard case .move(let call) = query, call.reachesSource else {
+            return await replica.answer(query, by: asker, scan)
+        }
+        // Any query checks the caller's key.
+        if case .failure(let failure) = await replica.answer(.account, by: asker, scan) {
+            return .failure(failure)
+        }
+        return await gateway?.services.first(MoverService.self)?
+            .answer(call, of: MerchantMode(asker), deadline: deadline) ?? .failure(.unavailable)
     }
 
     private static func archiveParts(

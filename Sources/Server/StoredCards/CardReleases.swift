@@ -55,19 +55,8 @@ struct CardReleases {
     /// Those with a reference.
     private func methods(of customer: CustomerID, _ owner: MerchantMode) async -> [PaymentMethodID]
     {
-        var (found, cursor) = ([PaymentMethodID](), ListCursor?.none)
-        while true {
-            let query = AggregateQuery(
-                group: shard.group, kind: .method,
-                owner: objectOwner(owner.merchant, isLive: owner.isLive, of: customer),
-                cursor: cursor, limit: AggregateQuery.limitMax)
-            let page = await shard.replica.list(query).compactMap {
-                $0.record.flatMap(PaymentMethod.init(record:))
-            }
-            found += page.filter { $0.keptReference != nil }.map(\.id)
-            guard page.count == query.limit, let last = page.last else { return found }
-            cursor = .after(ListPosition(created: last.created.milliseconds, id: last.id.stem.text))
-        }
+        await shard.replica.methods(of: customer, owner).filter { $0.keptReference != nil }
+            .map(\.id)
     }
 
     /// False when the term has ended.

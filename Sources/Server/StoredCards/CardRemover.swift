@@ -126,11 +126,4 @@ extension LinkDirectory {
                 && (connector(of: name) as? any WebConnector)?.storedCards != nil
         }
     }
-
-    /// Asks the peers before it says no, as this node may have just started.
-    nonisolated func hasCredential(at link: String, of account: MerchantID?) async -> Bool {
-        if credentials.credential(of: link, merchant: account) != nil { return true }
-        await credentials.refresh()
-        return credentials.credential(of: link, merchant: account) != nil
-    }
 }

@@ -12,6 +12,8 @@ public struct MethodRefusal: Error, Hashable, Sendable {
         case mandateMissing, mandateInactive
         /// The days in which it can be refunded are over.
         case refundTooLate
+        /// It was copied from a processor without its IBAN. From version 24 of the cluster on.
+        case accountNumberMissing
     }
 
     public let kind: Instrument.Kind

@@ -177,6 +177,7 @@ public struct PaymentMethod: Hashable, Sendable {
             guard hasActiveMandate, own.isMultiUse else {
                 throw MethodRefusal(instrument.kind, .mandateInactive)
             }
+            if lacksAccountNumber { throw MethodRefusal(instrument.kind, .accountNumberMissing) }
             return own
         }
         guard let accepted else { throw MethodRefusal(instrument.kind, .mandateMissing) }
@@ -219,6 +220,22 @@ public struct PaymentMethod: Hashable, Sendable {
         var next = self
         next.version += 1
         (next.instrument, next.sealedCard) = (.regional(.sepaDebit(account)), sealedCard)
+        return next
+    }
+
+    /// The next version that follows a fresh copy from its processor; nil where nothing changes. A
+    /// number that it has stays, unless the processor's card has another one now.
+    public func mirroring(_ copy: PaymentMethod) -> PaymentMethod? {
+        var next = self
+        (next.billing, next.metadata) = (copy.billing, copy.metadata)
+        if let own = instrument.card {
+            let isSame = own.custody == .vault || own.fingerprint == copy.instrument.fingerprint
+            let keeps = own.custody.hasNumber && isSame
+            let joined = (keeps ? try? copy.adding(own, sealedCard: sealedCard) : nil) ?? copy
+            (next.instrument, next.sealedCard) = (joined.instrument, joined.sealedCard)
+        }
+        guard next != self else { return nil }
+        next.version += 1
         return next
     }
 

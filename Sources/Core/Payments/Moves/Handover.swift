@@ -61,12 +61,18 @@ extension Handover: StoredRecord {
 
     public var header: RecordHeader {
         RecordHeader(
-            stem: customer.stem, owner: owner, created: created, version: version,
-            person: DataSubject(customer: customer, objects: []), due: due)
+            stem: customer.stem, owner: owner, created: created, version: version, due: due)
     }
 
     public var erased: Self { self }
-    public var aging: Aging { Aging(awaitsParties: state != .done) }
+
+    /// The customer's payments are at Stripe, so its periods count from the import.
+    public var aging: Aging {
+        Aging(
+            followsTestClock: true, isUnfinished: state != .atSource && state != .done,
+            uses: customer.stem)
+    }
+
     public var label: String { "handover of \(customer)" }
     public var texts: FreeTexts { [:] }
 }

@@ -31,12 +31,15 @@ public struct Move: Hashable, Sendable {
         /// Removes the findings of the run before.
         case starting
         case products, prices
+        case archivedPrices = "archived_prices"
         case taxRates = "tax_rates"
         case coupons, customers
-        case promotionCodes = "promotion_codes"
-        case endedSubscriptions = "ended_subscriptions"
         /// The customers that were created since the run began.
         case newCustomers = "new_customers"
+        case promotionCodes = "promotion_codes"
+        case endedSubscriptions = "ended_subscriptions"
+        /// The customers, products and coupons that Stripe has deleted since an earlier run.
+        case deletions
         /// This and the later phases belong to a cut-over or a way back.
         case checking, relay, handover
     }
@@ -45,6 +48,7 @@ public struct Move: Hashable, Sendable {
     public enum Stop: String, Error, CaseIterable, Sendable, BinaryCodable {
         case requested
         case keyRefused = "key_refused"
+        case callRefused = "call_refused"
         case linkGone = "link_gone"
         case merchantClosed = "merchant_closed"
         case otherEndpoint = "other_endpoint"
@@ -57,6 +61,7 @@ public struct Move: Hashable, Sendable {
             case .requested: "The run was stopped on request."
             case .keyRefused:
                 "Stripe has refused the key. Have the credential replaced, and start the run again."
+            case .callRefused: "Stripe has refused a call. The log of the node has its reason."
             case .linkGone: "The link is gone, or no longer pays the merchant's own account."
             case .merchantClosed: "The merchant's account is closed."
             case .otherEndpoint:
@@ -145,7 +150,7 @@ public struct Move: Hashable, Sendable {
     public let stem: IdentifierStem
     public let owner: MerchantMode
     public let created: Timestamp
-    public let link: String
+    public var link: String
     public var run: Run
     public var version: UInt64 = 1
     /// By the clock of its mode. Set while the run is running.
@@ -153,6 +158,8 @@ public struct Move: Hashable, Sendable {
     public var relay = Relay.off
     /// At most one for each kind.
     public var finished: [Finished] = []
+    /// The stamp of the run's last start. A later restore is followed by a copy.
+    public var lastStart = Timestamp(milliseconds: 0)
 
     public init(
         stem: IdentifierStem, owner: MerchantMode, created: Timestamp, link: String, run: Run
@@ -226,7 +233,7 @@ extension Move: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(stem, owner, created, link)
         writer.fields(run, version, due, relay)
-        writer.fields(finished)
+        writer.fields(finished, lastStart)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -239,6 +246,7 @@ extension Move: BinaryCodable {
         due = try reader.field()
         relay = try reader.field()
         finished = try reader.field()
+        lastStart = try reader.field()
     }
 }
 

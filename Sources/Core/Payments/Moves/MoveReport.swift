@@ -44,6 +44,10 @@ public struct MoveReport: Hashable, Sendable {
         }
     }
 
+    public mutating func add(_ other: MoveReport) {
+        for line in other.lines { count(line.kind, line.outcome, times: line.count) }
+    }
+
     public var stayingCount: Int {
         lines.reduce(0) { if case .stays = $1.outcome { $0 + $1.count } else { $0 } }
     }
@@ -147,7 +151,7 @@ extension MoveFinding: StoredRecord {
     }
 
     public var erased: Self { self }
-    public var aging: Aging { .sinceCreation }
+    public var aging: Aging { Aging(followsTestClock: true) }
     public var label: String { "finding of a move" }
     public var texts: FreeTexts { [:] }
 }

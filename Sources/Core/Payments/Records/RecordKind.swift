@@ -252,7 +252,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .alias: .init(.followsMerchant, .replayed, .withAccount, .noPerson, .absent)
         case .move: .init(.followsMerchant, .carried, setting, .noPerson, .absent)
         case .handover:
-            .init(.followsMerchant, .replayed, .period(.customers, .sessions), .noPerson, .absent)
+            .init(.followsMerchant, .replayed, .period(.payments, .sessions), .noPerson, .absent)
         case .moveFinding:
             .init(
                 .followsMerchant, .lost(because: "the next run finds it again"),

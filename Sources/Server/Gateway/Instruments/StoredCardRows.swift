@@ -36,4 +36,19 @@ extension Replica where Machine == GatewayMachine {
         return await list(query).compactMap { $0.record.flatMap(StoredCardEntry.init(record:)) }
             .filter { $0.reference.name == name }
     }
+
+    /// All methods that are attached to a customer.
+    package func methods(of customer: CustomerID, _ owner: MerchantMode) async -> [PaymentMethod] {
+        var (found, cursor) = ([PaymentMethod](), ListCursor?.none)
+        let column = objectOwner(owner.merchant, isLive: owner.isLive, of: customer)
+        while true {
+            let query = AggregateQuery(
+                group: group, kind: .method, owner: column, cursor: cursor,
+                limit: AggregateQuery.limitMax)
+            let page = await list(query).compactMap { $0.record.flatMap(PaymentMethod.init) }
+            found += page
+            guard page.count == query.limit, let last = page.last else { return found }
+            cursor = .after(ListPosition(created: last.created.milliseconds, id: last.id.stem.text))
+        }
+    }
 }

@@ -20,7 +20,7 @@ public struct Holding: Hashable, Sendable {
     /// The shards that it has given slots to, oldest first.
     public var children: [GroupID] = []
     /// The last split, from its fence to the end of its purge.
-    public var handover: Handover?
+    public var handover: ChildShare?
 
     public init(slots: SlotRange, stans: STANShare) {
         self.slots = slots
@@ -44,13 +44,13 @@ public struct Holding: Hashable, Sendable {
         else { return nil }
         var rest = Holding(slots: parts.lower, stans: halves.parent)
         rest.children = children + [child]
-        rest.handover = Handover(child: child, slots: given, stans: halves.child, mark: mark)
+        rest.handover = ChildShare(child: child, slots: given, stans: halves.child, mark: mark)
         return rest
     }
 }
 
 /// The part of a parent that its fence has given to a child.
-public struct Handover: Hashable, Sendable {
+public struct ChildShare: Hashable, Sendable {
     public let child: GroupID
     public let slots: SlotRange
     public let stans: STANShare
@@ -128,7 +128,7 @@ extension Holding: BinaryCodable {
     }
 }
 
-extension Handover: BinaryCodable {
+extension ChildShare: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(UInt64(child.rawValue), slots, stans, mark)
     }

@@ -55,6 +55,11 @@ extension APIError {
             self = error(
                 "needs a mandate: pass mandate_data with the payer's acceptance when you confirm.",
                 code: "parameter_missing", "mandate_data")
+        case .accountNumberMissing:
+            self = error(
+                "needs the IBAN, and this PaymentMethod was copied from Stripe without it. Ask the "
+                    + "gateway's operator to import Stripe's SEPA file.",
+                code: "payment_intent_mandate_invalid", "payment_method")
         case .mandateInactive:
             self = error(
                 "needs an active mandate, and that of this PaymentMethod has ended or was for one "

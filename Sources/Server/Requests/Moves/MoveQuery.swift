@@ -14,6 +14,14 @@ public enum MoveQuery: Sendable {
     /// An event from Stripe. Answered with `answered`, whose status goes back to Stripe.
     case relay(signature: String, body: [UInt8])
 
+    /// Whether it needs the service, and not only rows.
+    public var reachesSource: Bool {
+        switch self {
+        case .resolve, .names: false
+        case .pass, .relay: true
+        }
+    }
+
     /// The ids of one query. They fit an ask, and their aliases an answer.
     public static let idCountMax = 400
 }

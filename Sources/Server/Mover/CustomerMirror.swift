@@ -1,0 +1,224 @@
+import Cluster
+import Gateway
+import Moving
+import Payments
+import Primitives
+import WebWire
+
+/// The records that one of Stripe's customers becomes, before they are compared with the stored
+/// ones. The maker holds the customer in its `Source`.
+struct CustomerMirror: Sendable {
+    let foreign: String
+    let id: CustomerID
+    /// Nil for a customer that stays as a whole, and for a mirror of subscriptions alone.
+    private(set) var customer: Customer?
+    /// Why the customer stays as a whole.
+    private(set) var refusal: Stay?
+    /// Stripe's balance without the gateway's own transactions; nil where it has not changed.
+    private(set) var balance: Int64?
+    private(set) var methods: [PaymentMethod] = []
+    /// All methods that Stripe lists, also those that stay.
+    private(set) var listedMethods: Set<PaymentMethodID> = []
+    private(set) var subscriptions: [Subscription] = []
+    /// Those that are new or have new parts, in their next versions.
+    private(set) var aliases: [Alias] = []
+    /// The objects of the run under way, which count as new.
+    private(set) var newStems: Set<IdentifierStem> = []
+    /// Those that carry the merchant's marker.
+    private(set) var marked: [SubscriptionID] = []
+    /// The methods and subscriptions that stay.
+    private(set) var stays = Tally()
+    /// Why the customer cannot be cut over, as far as its copy shows.
+    private(set) var obstacle: Stay?
+
+    private let source: Source
+    private let catalog: CatalogCopy
+    private let reader: CustomerReader
+    private var replica: Replica<GatewayMachine> { source.shard.replica }
+    private var owner: MerchantMode { source.owner }
+
+    var details: Customer.Details? { customer?.details }
+
+    /// Items that a subscription has had at Stripe, as their ids never pass to another.
+    private static let partCountMax = 200
+
+    init(_ foreign: String, _ source: Source, _ catalog: CatalogCopy) {
+        (self.foreign, self.source, self.catalog) = (foreign, source, catalog)
+        id = CustomerID(stem: source.owner.stem(ofImported: foreign))
+        reader = CustomerReader(source.stems, customer: foreign)
+    }
+
+    /// Stores only the objects of the catalog that are missing.
+    mutating func add(_ read: SourceCustomer) async throws(SourceFault) {
+        let found: Customer
+        do { found = try reader.customer(read.customer) } catch {
+            return (refusal, obstacle) = (error, error)
+        }
+        guard var details = found.details else { return }
+        let json = read.customer
+        await name(foreign)
+        for part in [json["discount"]] + json["tax_ids"]["data"].elements {
+            if let id = part.sourceID { await name(id) }
+        }
+        for method in read.methods.reversed() { await add(method: method, read.mandates) }
+        let sources = read.methods.compactMap(\.sourceID).filter { $0.hasPrefix("card_") }
+        details.billing.sources = sources.compactMap(copy).prefix(CustomerBilling.sourceCountMax)
+            .reversed()
+        let chosen = json["invoice_settings"]["default_payment_method"].sourceID
+        let fallback = chosen ?? json["default_source"].sourceID
+        details.defaultMethod = fallback.flatMap(copy)
+        if chosen == nil { details.billing.chosenSource = details.defaultMethod }
+        for subscription in read.subscriptions.reversed() {
+            try await add(subscription: subscription, in: details.billing.currency, else: fallback)
+            details.billing.currency = details.billing.currency ?? subscriptions.first?.currency
+        }
+        details.billing.hasPaid = subscriptions.contains { $0.status == .active }
+        balance = read.ownSum.map { read.balance &- $0 }
+        customer = found.amending(details)
+    }
+
+    /// Nil for a method that stays.
+    private func copy(ofMethod foreign: String) -> PaymentMethodID? {
+        let id = PaymentMethodID(stem: owner.stem(ofImported: foreign))
+        return methods.contains { $0.id == id } ? id : nil
+    }
+
+    private mutating func add(method json: JSONValue, _ mandates: [String: JSONValue]) async {
+        let foreign = json.sourceID ?? ""
+        let stem = owner.stem(ofImported: foreign)
+        listedMethods.insert(PaymentMethodID(stem: stem))
+        do throws(Stay) {
+            let method = try reader.method(json, mandate: mandates[foreign] ?? .null) {
+                $0.fingerprinted(for: owner.merchant)
+                    .facts(at: source.link, payee: .merchant, origin: .broughtIn)
+            }
+            let stored = await source.aliases.method(foreign)
+            if let stored {
+                guard stored.customer != nil else { throw Stay(.deletedHere) }
+                guard stored.customer == id, stored.instrument.kind == method.instrument.kind else {
+                    throw Stay(.idTaken, "id")
+                }
+            } else if await source.aliases.alias(stem) != nil {
+                throw Stay(.deletedHere)
+            } else if method.instrument.kind == .sepaDebit, method.mandate == nil {
+                throw Stay(.unsupportedMethod, "mandate")
+            }
+            if let name = method.reference?.name, stored?.reference == nil,
+                let other = await replica.storedCards(named: name).first(where: {
+                    $0.owner == owner
+                })
+            {
+                throw Stay(.idTaken, other.method.description)
+            }
+            var parts: [Alias.Part] = []
+            if method.mandate != nil, let mandate = mandates[foreign]?.sourceID {
+                parts = [.init(native: stem.text(prefix: "mandate_"), foreign: mandate)]
+            }
+            await name(foreign, adding: parts)
+            methods.append(method)
+            if (stored ?? method).lacksAccountNumber {
+                obstacle = obstacle ?? Stay(.needsAccountNumber, foreign)
+                stays.stay(.mandate, parts.first?.foreign ?? foreign, Stay(.needsAccountNumber))
+            } else if stored?.mandate != nil {
+                stays.count(.mandate, .unchanged)
+            }
+        } catch {
+            stays.stay(.paymentMethod, foreign, error)
+        }
+    }
+
+    /// - Parameter fallback: the customer's default method at Stripe.
+    mutating func add(
+        subscription sent: JSONValue, in currency: Currency? = nil, else fallback: String? = nil
+    ) async throws(SourceFault) {
+        let marker = Marker(owner)
+        let (json, foreign) = (marker.hidden(in: sent), sent.sourceID ?? "")
+        let items = json["items"]["data"].elements
+        var (prices, missing) = ([String: Price](), Stay?.none)
+        for name in items.compactMap({ $0["price"].sourceID }) {
+            if case .success(.price(let price)) = try await catalog.require(.price, name) {
+                prices[name] = price
+            }
+        }
+        let rates = json["default_tax_rates"].elements + items.flatMap { $0["tax_rates"].elements }
+        for name in rates.compactMap(\.sourceID) {
+            if case .failure(let stay) = try await catalog.require(.taxRate, name) {
+                missing = stay
+            }
+        }
+        let id = SubscriptionID(stem: owner.stem(ofImported: foreign))
+        let stored: Subscription? = await replica.stored(id.stem)
+        let alias = await source.aliases.alias(id.stem)
+        let origin = await source.move()?.run.order.origin ?? ""
+        var (parts, next) = (alias?.parts ?? [], stored?.nextItemNumber ?? 0)
+        for part in parts { next = max(next, (SubscriptionItemID(part.native)?.number ?? 0) + 1) }
+        do throws(Stay) {
+            if alias != nil, stored?.isErased ?? true { throw Stay(.deletedHere) }
+            var mirror = try reader.subscription(
+                json, origin: stored?.origin ?? origin,
+                prices: prices
+            ) { item in
+                if let known = parts.first(where: { $0.foreign == item }) {
+                    return SubscriptionItemID(known.native)?.number ?? 0
+                }
+                let new = SubscriptionItemID(subscription: id, number: next)
+                parts.append(.init(native: new.description, foreign: item))
+                next += 1
+                return new.number
+            }
+            if let missing { throw missing }
+            guard parts.count <= Self.partCountMax else { throw Stay(.tooLarge, "items") }
+            let method = json["default_payment_method"].sourceID ?? json["default_source"].sourceID
+            if mirror.status.ended == nil {
+                guard mirror.currency == currency ?? mirror.currency else {
+                    throw Stay(.unsupported, "currency")
+                }
+                if let payer = method ?? fallback, copy(ofMethod: payer) == nil {
+                    throw Stay(.dependency, payer)
+                }
+                mirror.defaultMethod = method.flatMap(copy)
+            } else if let method {
+                mirror.defaultMethod = await source.aliases.method(method)?.id
+            }
+            mirror.nextItemNumber = next
+            mirror.discounts = mirror.discounts.map {
+                $0.keepingCoupon(of: stored?.discounts ?? [])
+            }
+            await name(foreign, adding: Array(parts.dropFirst(alias?.parts.count ?? 0)))
+            for id in json["discounts"].elements.compactMap(\.sourceID) { await name(id) }
+            subscriptions.append(mirror)
+            if marker.isOn(sent) { marked.append(id) }
+        } catch {
+            stays.stay(.subscription, foreign, error)
+            if json["ended_at"] == .null { obstacle = obstacle ?? Stay(error.reason, foreign) }
+        }
+    }
+
+    /// Gives an id its alias, and each part one that leads to its native id.
+    private mutating func name(_ foreign: String, adding parts: [Alias.Part] = []) async {
+        await name(foreign, target: nil, parts)
+        for part in parts { await name(part.foreign, target: part.native, []) }
+    }
+
+    private mutating func name(_ foreign: String, target: String?, _ parts: [Alias.Part]) async {
+        let stem = owner.stem(ofImported: foreign)
+        let stored = await source.aliases.alias(stem)
+        if stored?.created ?? catalog.since >= catalog.since { newStems.insert(stem) }
+        guard stored == nil || !parts.isEmpty, !aliases.contains(where: { $0.stem == stem }) else {
+            return
+        }
+        var alias = stored ?? Alias(stem: stem, owner: owner, created: source.now, foreign: foreign)
+        (alias.target, alias.version) = (target, (stored?.version ?? 0) + 1)
+        alias.parts += parts
+        aliases.append(alias)
+    }
+}
+
+extension Discount {
+    /// Other customers' redemptions change the coupon that Stripe shows, and not the discount.
+    func keepingCoupon(of stored: [Discount]) -> Discount {
+        var same = self
+        same.coupon = stored.first { $0.id == id }?.coupon ?? coupon
+        return same
+    }
+}

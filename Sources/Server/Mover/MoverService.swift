@@ -1,0 +1,198 @@
+import Cluster
+package import Environment
+package import Gateway
+import Moving
+package import Payments
+package import Primitives
+import StateStore
+
+// A run is a chain of steps, each of which ends with one entry. A new leader finds the move due,
+// and goes on behind the last entry.
+//
+//   start ─▶ running ─▶ step ─▶ its report, findings and cursor ─▶ … ─▶ done
+//               ▲         ├─ no answer ─▶ backoff ─▶ the same step
+//               └─ start ─┴─ stopped
+
+/// Moves merchants from Stripe: copies their accounts, and hands their customers over.
+package actor MoverService: MoverRole {
+    package nonisolated let loop: any NodeLoop
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        loop.asUnownedSerialExecutor()
+    }
+    package nonisolated var dueKinds: [RecordKind] { [.move, .handover] }
+
+    private nonisolated let shard: ShardGateway
+    private var sources: [MerchantMode: Source] = [:]
+    /// The owners whose runs have a task, and whether it has to look again before it ends.
+    private var drivers: [MerchantMode: Bool] = [:]
+    /// False in a restored shard that is closed, which must not call Stripe.
+    private var isOpen = false
+
+    package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+
+    package func open() {
+        isOpen = true
+        _ = Task { await copyAfterRestore() }
+    }
+
+    func source(of move: Move) -> Source {
+        if let known = sources[move.owner], known.link == move.link { return known }
+        let source = Source(shard, of: move.owner, link: move.link)
+        sources[move.owner] = source
+        return source
+    }
+
+    package func run(_ command: MoveCommand, in context: CommandContext) async -> CommandReply {
+        guard case .start(let order) = command else { return await context.commit(StopRun()) }
+        let stored: Move? = await shard.replica.stored(context.owner.moveID.stem)
+        let link: String
+        do {
+            link = try await shard.sourceLink(order.link ?? stored?.link, of: context.owner)
+        } catch {
+            // Not stored under the caller's key, so that a retry finds a new credential.
+            return .outcome(.refused(.object(.move(error)), nil), replayOf: nil)
+        }
+        let reply = await context.commit(StartRun(order: order, link: link))
+        wake(context.owner)
+        return reply
+    }
+
+    package func perform(due id: RecordID) async {
+        switch await shard.replica.record(id) {
+        case .move(let move)?: wake(move.owner)
+        // handover: a due Handover
+        default: return
+        }
+    }
+
+    /// Answers `pass` and `relay`.
+    package func answer(_ query: MoveQuery, of owner: MerchantMode, deadline: MonotonicInstant)
+        async -> QueryReply
+    {
+        guard isOpen else { return .failure(.closed) }
+        guard await shard.replica.record(owner.moveID) != nil else { return .failure(.unavailable) }
+        // handover: pass and relay
+        return .failure(.unavailable)
+    }
+
+    // MARK: Runs
+
+    private func wake(_ owner: MerchantMode) {
+        guard isOpen, drivers.updateValue(true, forKey: owner) == nil else { return }
+        _ = Task {
+            while drivers.updateValue(false, forKey: owner) == true { await drive(owner) }
+            drivers[owner] = nil
+        }
+    }
+
+    private func drive(_ owner: MerchantMode) async {
+        var (copy, failureCount) = (CopyRun?.none, 0)
+        while !shard.hasEnded, let move: Move = await shard.replica.stored(owner.moveID.stem),
+            move.run.state == .running
+        {
+            let source = source(of: move)
+            do throws(SourceFault) {
+                try await requireAccess(move, hasFailed: failureCount > 1)
+                try await commit(await step(move, source, &copy), after: move.run, source)
+                failureCount = 0
+            } catch {
+                if case .stop(let reason) = error {
+                    try? await source.change {
+                        guard $0.run == move.run else { return [] }
+                        ($0.run.state, $0.due) = (.stopped(reason), nil)
+                        return []
+                    }
+                } else {
+                    await loop.sleep(for: .milliseconds(250 << failureCount))
+                    failureCount = min(failureCount + 1, 7)
+                }
+            }
+        }
+    }
+
+    private func requireAccess(_ move: Move, hasFailed: Bool) async throws(SourceFault) {
+        guard await shard.replica.account(move.owner.merchant)?.closed == nil else {
+            throw .stop(.merchantClosed)
+        }
+        guard hasFailed else { return }
+        do { _ = try await shard.sourceLink(move.link, of: move.owner) } catch {
+            throw .stop(error == .noCredential ? .keyRefused : .linkGone)
+        }
+    }
+
+    private func step(_ move: Move, _ source: Source, _ copy: inout CopyRun?)
+        async throws(SourceFault) -> RunStep
+    {
+        let run = move.run
+        guard run.phase != .starting else { return try await removeFindings(before: run, source) }
+        switch run.order.kind {
+        case .copy:
+            let present =
+                copy.flatMap { $0.number == run.number ? $0 : nil } ?? CopyRun(source, run)
+            copy = present
+            return try await present.step(run)
+        case .cutOver, .back:
+            // handover: HandoverRun
+            throw .silent
+        }
+    }
+
+    private func removeFindings(before run: Move.Run, _ source: Source) async throws(SourceFault)
+        -> RunStep
+    {
+        let (records, next) = try await source.page(.moveFinding, after: run.cursor)
+        let rows = records.filter { MoveFinding(record: $0)?.run != nil }
+            .map { RowName(.record($0, in: shard.group)) }
+        if !rows.isEmpty, await !shard.proposeCertainly([.removed(rows)]) { throw .silent }
+        guard next == nil else { return RunStep(phase: .starting, cursor: next) }
+        return RunStep(phase: run.order.kind == .copy ? .products : .checking)
+    }
+
+    /// Also for a run that was stopped during the step, so that its report is whole.
+    private func commit(_ step: RunStep, after run: Move.Run, _ source: Source)
+        async throws(SourceFault)
+    {
+        let room = max(0, MoveFinding.countMax - run.report.stayingCount)
+        let findings = step.tally.findings.prefix(room).map {
+            source.fact(of: $0, shard.newStem(in: source.owner.merchant.stem.slot), run: run.number)
+        }
+        let now = source.now
+        try await source.change { move in
+            guard move.run.number == run.number else { return [] }
+            move.run.report.add(step.tally.report)
+            (move.run.phase, move.run.cursor) = (step.phase ?? run.phase, step.cursor)
+            guard step.phase == nil else { return findings }
+            (move.run.state, move.due) = (.done(at: now), nil)
+            if !run.order.isDry {
+                move.finished.removeAll { $0.kind.name == run.order.kind.name }
+                move.finished.append(.init(kind: run.order.kind, at: now, report: move.run.report))
+            }
+            return findings
+        }
+    }
+
+    /// A restore may have lost copies and handovers. A copy finds both at Stripe.
+    private func copyAfterRestore() async {
+        guard let opened = await shard.replica.restoration()?.openedAt else { return }
+        var portions = shard.replica.portions(AggregateKind(.move)) { rows in
+            rows.compactMap { $0.record.flatMap(Move.init(record:)) }
+        }
+        while let moves = await portions.next() {
+            for move in moves
+            where move.lastStart < opened && (!move.finished.isEmpty || !move.run.order.isDry) {
+                let source = source(of: move)
+                try? await source.change { move in
+                    guard move.lastStart < opened else { return [] }
+                    move.lastStart = opened
+                    let order = MoveOrder(kind: .copy, isDry: false, origin: move.run.order.origin)
+                    let maker = move.run.maker
+                    move.run = Move.Run(
+                        number: move.run.number + 1, order: order, started: source.now)
+                    (move.run.maker, move.due) = (maker, move.run.started)
+                    return []
+                }
+                wake(move.owner)
+            }
+        }
+    }
+}

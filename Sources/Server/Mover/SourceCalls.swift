@@ -1,0 +1,99 @@
+import Connectors
+import Environment
+import Gateway
+import Links
+import Moving
+import Payments
+import Primitives
+import StripeConnector
+import WebWire
+
+/// The reason why a step has no result.
+enum SourceFault: Error, Hashable, Sendable {
+    /// Stripe or the log has not answered. A write may have happened, and the step is repeated.
+    case silent
+    case stop(Move.Stop)
+}
+
+/// Calls Stripe with the merchant's credential. No call is urgent, so the link's rate limit paces
+/// them all. Paths have no `/v1`. Loop only.
+struct SourceCalls: Sendable {
+    typealias Form = [(String, String?)]
+
+    let source: Source
+
+    private static let version = "Stripe-Version: \(StripeConnector.version)"
+    /// Of a call that was not sent, or got 429. The link pauses by itself after a 429.
+    private static let attemptCountMax = 8
+    /// No list of one customer comes near it.
+    private static let pageCountMax = 1000
+
+    /// Returns an answer of any status. Repeats only a call that has certainly done nothing.
+    func send(_ call: WebCall) async throws(SourceFault) -> WebAnswer {
+        let (shard, loop) = (source.shard, source.loop)
+        var call = call
+        call.merchant = source.owner.merchant
+        let order = LinkOrder(
+            link: source.link, message: call.message, fence: shard.fence,
+            kind: .advice(undoes: nil, card: nil))
+        for _ in 0..<Self.attemptCountMax {
+            guard let links = shard.routing.links, !shard.hasEnded else { break }
+            let begun = loop.now
+            let reply = await links.send(order, sendBy: begun + shard.options.sendWithin) {
+                shard.mayAct
+            }
+            switch reply {
+            case .answered(let message, _):
+                guard let answer = WebAnswer(message) else { throw .silent }
+                await source.note(latency: loop.now - begun)
+                if answer.status != 429 { return answer }
+            case .notSent: await loop.sleep(for: .milliseconds(250))
+            case .unanswered: throw .silent
+            }
+        }
+        throw .silent
+    }
+
+    /// Nil where Stripe lacks the object, or a list's cursor.
+    func get(_ path: String, _ query: Form = []) async throws(SourceFault) -> JSONValue? {
+        let target = query.isEmpty ? path : path + "?" + FormText.text(query)
+        let (status, json) = try Self.read(
+            await send(WebCall("move_read", "GET", target, headers: [Self.version])))
+        if status == 200 { return json }
+        if json["error"]["code"] == "resource_missing" { return nil }
+        throw status < 500 && status != 409 ? .stop(.callRefused) : .silent
+    }
+
+    /// All objects of a list, newest first.
+    func all(_ path: String, _ query: Form = []) async throws(SourceFault) -> [JSONValue] {
+        var found: [JSONValue] = []
+        for _ in 0..<Self.pageCountMax {
+            let place: Form = [("limit", "100"), ("starting_after", found.last?.sourceID)]
+            guard let page = try await get(path, query + place), page["object"] == "list" else {
+                throw .silent
+            }
+            found += page["data"].elements
+            guard page["has_more"] == true else { return found }
+        }
+        throw .stop(.callRefused)
+    }
+
+    func write(_ method: String, _ path: String, _ form: Form, key: String?)
+        async throws(SourceFault) -> (status: Int, json: JSONValue)
+    {
+        let headers =
+            [Self.version, "Content-Type: application/x-www-form-urlencoded"]
+            + (key.map { ["Idempotency-Key: \($0)"] } ?? [])
+        return try Self.read(
+            await send(
+                WebCall(
+                    "move_write", method, path, headers: headers, body: [.text(FormText.text(form))]
+                )))
+    }
+
+    private static func read(_ answer: WebAnswer) throws(SourceFault) -> (Int, JSONValue) {
+        if answer.status == 401 || answer.status == 403 { throw .stop(.keyRefused) }
+        guard let json = JSONValue(parsing: answer.body) else { throw .silent }
+        return (answer.status, json)
+    }
+}
