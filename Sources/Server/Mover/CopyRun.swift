@@ -1,4 +1,5 @@
 import Cluster
+import Connectors
 import Environment
 import Gateway
 import Moving
@@ -43,6 +44,7 @@ actor CopyRun: LoopActor {
     }
 
     func step(_ run: Move.Run) async throws(SourceFault) -> RunStep {
+        if run.phase == .products, run.cursor == nil, !run.order.isDry { try await nameAccount() }
         let (tally, cursor): (Tally, String?) =
             switch run.phase {
             case .products: try await page(of: .product, run)
@@ -60,6 +62,20 @@ actor CopyRun: LoopActor {
             return RunStep(tally: tally, phase: run.phase, cursor: cursor.isEmpty ? nil : cursor)
         }
         return RunStep(tally: tally, phase: Self.phases.drop { $0 != run.phase }.dropFirst().first)
+    }
+
+    /// Gives the account's id an alias, for the `Stripe-Account` header of the shop's requests. A
+    /// restricted key that may not read the account goes without.
+    private func nameAccount() async throws(SourceFault) {
+        let answer = try await source.calls.send(
+            WebCall("move_read", "GET", "/account", headers: []))
+        guard answer.status < 500 else { throw .silent }
+        guard answer.status == 200, let id = JSONValue(parsing: answer.body)?.sourceID else {
+            return
+        }
+        _ = try await source.commit { [source] in
+            (try? await source.aliases.fact(naming: id, at: source.now)).map { [$0] } ?? []
+        }
     }
 
     /// - Returns: a cursor that is nil at the list's end, and empty where the list begins again.
