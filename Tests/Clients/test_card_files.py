@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-
 from support import wire
 from support.cards import MASTERCARD, VISA, card, find_card_numbers
 from support.console import Authenticator, Person, invite

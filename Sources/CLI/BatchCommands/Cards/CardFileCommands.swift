@@ -128,7 +128,7 @@ struct CardsImportCommand: ParsableCommand {
         } catch {
             throw CommandFailure(
                 error.status, error.what, at: error.place,
-                remedy: "\(error.remedy). Rows that were stored stay; most are in \(result.draft)")
+                remedy: "\(error.remedy). Rows that were stored stay: see \(result.draft)")
         }
         try result.finish()
         return tally
