@@ -1,0 +1,106 @@
+public import Billing
+public import Payments
+import Primitives
+import WebWire
+
+// Safety:
+// - A subscription gets the custody `own` only once Stripe shows that its marker has ended it, and
+//   it then renews from the end of the last time that Stripe has billed.
+// - It gets the custody `source` only while Stripe does not end it by the marker.
+// - A marker without a promise is always taken up again, so a late write strands no customer.
+// - The gateway's transactions at Stripe never change the balance here, so none counts twice.
+
+/// The next thing to do for a moving customer.
+public enum HandoverStep: Sendable {
+    /// After these, read Stripe again.
+    case write([SourceWrite])
+    case commit(HandoverChange)
+    /// Stripe has to act first. The handover stays due.
+    case wait
+    case rest
+
+    public init(_ sides: BothSides) {
+        switch sides.handover.state {
+        case .marking: self = Marking(sides).step
+        case .returning: self = Returning(sides).step
+        case .atSource, .promised, .done:
+            self = PromiseCheck(sides: sides).step ?? Self.resting(sides)
+        }
+    }
+
+    private static func resting(_ sides: BothSides) -> Self {
+        let marking = Marking(sides)
+        if let step = marking.clearingStaleMarkers { return step }
+        if marking.hasMarks { return .commit(marking.beginning) }
+        var change = HandoverChange(sides)
+        if let step = balancing(sides) {
+            guard case .write(let writes) = step, sides.sent[writes[0]] == .rejected else {
+                return step
+            }
+            change.remarks = [sides.remark(.refusedByStripe, "balance")]
+        }
+        change.handover.due = sides.handover.promises.map(\.until).min()
+        if change.handover.due.map({ $0 <= sides.now }) == true { return .wait }
+        return change.handover == sides.handover ? .rest : .commit(change)
+    }
+
+    /// Books the changes of Stripe's balance here, and leaves the whole with the side that bills.
+    /// Nil when nothing is left to do.
+    static func balancing(_ sides: BothSides) -> Self? {
+        let source = sides.source
+        guard let billing = sides.customer.details?.billing, !source.isDeleted,
+            let currency = source.currency ?? billing.currency,
+            billing.currency ?? currency == currency
+        else { return nil }
+        let foreign = source.balance &- sides.marker.sum(of: source.ownTransactions)
+        if foreign != sides.handover.copiedBalance {
+            var change = HandoverChange(sides)
+            change.move.adjustment = Money(
+                minorUnits: foreign &- sides.handover.copiedBalance, currency: currency)
+            change.handover.copiedBalance = foreign
+            return .commit(change)
+        }
+        let amount = (billing.isAtSource ? billing.balance : 0) &- source.balance
+        // Before its first cut-over, nothing of a customer is changed at Stripe.
+        guard amount != 0, sides.handover.state != .atSource || !source.ownTransactions.isEmpty
+        else { return nil }
+        let form: SourceWrite.Form = [
+            ("amount", "\(amount)"), ("currency", currency.code.lowercased()),
+            ("description", billing.isAtSource ? "Moved back from Sunny" : "Moved to Sunny"),
+            (Marker.parameter, sides.marker.value),
+        ]
+        return .write([
+            SourceWrite(.balance, source.foreign, form, number: source.ownTransactions.count)
+        ])
+    }
+}
+
+/// One entry of a handover.
+public struct HandoverChange: Sendable {
+    /// It is due at once, unless the step says otherwise. So any leader goes on with it.
+    public var handover: Handover
+    public var move: BillingMove
+    public var remarks: [Remark] = []
+
+    init(_ sides: BothSides) {
+        (handover, move) = (sides.handover, BillingMove(sides.customer))
+        handover.due = min(handover.due ?? sides.now, sides.now)
+    }
+
+    /// Writes of another state must not get the stored answers of this one.
+    mutating func enter(_ state: Handover.State) {
+        handover.state = state
+        handover.attempt += 1
+    }
+
+    mutating func rest(with promises: [Handover.Promise], isAtSource: Bool) {
+        enter(isAtSource ? .atSource : promises.isEmpty ? .done : .promised(promises))
+        place(isAtSource: isAtSource)
+    }
+
+    mutating func place(isAtSource: Bool) {
+        guard var details = move.customer.details else { return }
+        details.billing.isAtSource = isAtSource
+        move.customer = move.customer.amending(details)
+    }
+}

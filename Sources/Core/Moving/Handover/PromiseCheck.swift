@@ -1,0 +1,110 @@
+import Billing
+import Payments
+import Primitives
+import WebWire
+
+/// Holds a customer's promises to what Stripe shows. This is the check before the first charge.
+///
+///     | Stripe shows                       | the subscription here                          |
+///     |------------------------------------|------------------------------------------------|
+///     | ended by its marker                | `own`, from the end of the last billed time    |
+///     | ending with the same period        | waits                                          |
+///     | ending with another period         | is promised until the end of that              |
+///     | marked, and canceled earlier       | is canceled, with its event                    |
+///     | no marker                          | `source` again                                 |
+///     | nothing, or a stale marker         | waits                                          |
+struct PromiseCheck {
+    let sides: BothSides
+
+    /// Nil if all promises stand.
+    var step: HandoverStep? {
+        var (change, kept) = (HandoverChange(sides), [Handover.Promise]())
+        for promise in sides.handover.promises {
+            // Retention has removed one that was canceled.
+            guard let here = sides.here[promise.subscription] else { continue }
+            guard let there = sides.there(here.id), let period = there.period else {
+                kept.append(promise)
+                continue
+            }
+            let (next, promise) = check(promise, here, there, period, remarks: &change.remarks)
+            if next != here { change.move.handed.append(next) }
+            if let promise { kept.append(promise) }
+        }
+        guard kept != sides.handover.promises || !change.move.handed.isEmpty else { return nil }
+        change.rest(with: kept, isAtSource: false)
+        return .commit(change)
+    }
+
+    private func check(
+        _ promise: Handover.Promise, _ here: Subscription, _ there: SourceSide.Subscription,
+        _ period: Period, remarks: inout [Remark]
+    ) -> (Subscription, Handover.Promise?) {
+        func remark(_ reason: StayReason) { remarks.append(Remark(.subscription, there.foreign, reason)) }
+        var (next, promise) = (here, promise)
+        guard sides.marker.isOn(there.json) else {
+            next = there.copy ?? here
+            next.custody = .source
+            remark(.resumedAtStripe)
+            return (next, nil)
+        }
+        guard sides.marker.ends(there.json) else {
+            guard there.hasEnded else { return (here, promise) }
+            if here.status.ended == nil {
+                let ended = Timestamp(source: there.json["ended_at"].integer) ?? sides.now
+                (next.status, next.cancellation) = (.canceled(at: ended), nil)
+                next.cancellationDetails = there.copy?.cancellationDetails ?? .init()
+            }
+            next.custody = .own
+            return (next, nil)
+        }
+        let agrees = here.status.ended != nil || takeTerms(of: there, into: &next, &promise)
+        if period.end != promise.until {
+            let isUnchanged = next.terms(from: promise.until) == promise.terms
+            next.take(period, of: there.copy)
+            promise.until = period.end
+            if isUnchanged { promise.terms = next.terms(from: period.end) }
+        }
+        guard there.hasEnded else { return (next, promise) }
+        if !agrees { remark(there.copy == nil ? .unsupported : .changedOnBothSides) }
+        if let end = Self.billedEnd(of: there.lines, after: period.end) {
+            next.take(Period(start: period.end, end: end), of: nil)
+            remark(.billedLater)
+        }
+        next.custody = .own
+        return (next, nil)
+    }
+
+    /// Copies terms that have changed only at Stripe. False if Stripe has changes that do not count.
+    private func takeTerms(
+        of there: SourceSide.Subscription, into here: inout Subscription,
+        _ promise: inout Handover.Promise
+    ) -> Bool {
+        guard var copy = there.copy else { return false }
+        if there.hasEnded, copy.discounts.isEmpty {
+            // Stripe may drop the discounts of a subscription that it ends.
+            let isUsed = copy.period.end != promise.until
+            copy.discounts = here.discounts.filter { !isUsed || $0.coupon.duration != .once }
+        }
+        let (ours, theirs) = (here.terms(from: promise.until), copy.terms(from: promise.until))
+        guard theirs != promise.terms, theirs != ours else { return true }
+        guard ours == promise.terms else { return false }
+        (here.items, here.discounts, here.taxRates) = (copy.items, copy.discounts, copy.taxRates)
+        (here.collectionPause, here.trialEnding) = (copy.collectionPause, copy.trialEnding)
+        here.nextItemNumber = max(here.nextItemNumber, copy.nextItemNumber)
+        promise.terms = theirs
+        return true
+    }
+
+    /// The end of the subscription's time that these lines bill from a time on; nil for none. A line
+    /// that begins earlier belongs to terms that were replaced, and an item's period is only a note.
+    private static func billedEnd(of lines: [JSONValue], after time: Timestamp) -> Timestamp? {
+        lines.compactMap { line -> Timestamp? in
+            guard line["parent"]["invoice_item_details"] == .null,
+                let start = Timestamp(source: line["period"]["start"].integer),
+                let end = Timestamp(source: line["period"]["end"].integer),
+                start >= time, end > start, line["amount"].integer ?? 0 >= 0
+            else { return nil }
+            return end
+        }.max()
+    }
+}

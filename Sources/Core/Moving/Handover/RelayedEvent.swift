@@ -1,0 +1,71 @@
+public import Payments
+public import Primitives
+public import WebWire
+
+/// An event that Stripe has sent to the gateway's endpoint, and its fate. It has the form of the
+/// shop's API version, so only members are read that all versions have.
+public struct RelayedEvent: Sendable {
+    public let type: String
+    private let object: JSONValue
+    private let previous: JSONValue
+    private let marker: Marker
+
+    /// The events that keep the mirrors fresh, and show the fate of the promises.
+    public static let neededTypes =
+        ["created", "updated", "deleted"].flatMap {
+            ["customer.\($0)", "customer.subscription.\($0)", "customer.discount.\($0)"]
+        } + ["payment_method.attached", "payment_method.detached"]
+
+    /// Nil for an event of another mode, or of a connected account.
+    public init?(_ event: JSONValue, of owner: MerchantMode) {
+        guard let type = event["type"].text, event["livemode"].flag == owner.isLive,
+            event["account"] == .null
+        else { return nil }
+        (self.type, marker) = (type, Marker(owner))
+        (object, previous) = (event["data"]["object"], event["data"]["previous_attributes"])
+    }
+
+    /// The customer whose own record, card or subscription it is about.
+    public var customer: String? {
+        guard type.hasPrefix("customer.") || type.hasPrefix("payment_method.") else { return nil }
+        guard object["object"] != "customer" else { return object["id"].text }
+        return object["customer"].text ?? previous["customer"].text
+    }
+
+    public var subscription: String? { object["object"] == "subscription" ? object["id"].text : nil }
+
+    /// Whether the gateway has made an object for a payment of its own, whose events it sends itself.
+    public static func isOwn(_ object: JSONValue) -> Bool {
+        ["sunny_reference", "sunny_merchant"].contains { object["metadata"][$0] != .null }
+    }
+
+    public var isOwn: Bool { Self.isOwn(object) }
+
+    /// The payment intent that tells whether a refund, a dispute or a warning is the gateway's own.
+    public var intent: String? {
+        ["invoice", "charge", "checkout.session"].contains(object["object"].text)
+            ? nil : object["payment_intent"].text
+    }
+
+    /// Whether it shows only that the gateway has set or removed the marker.
+    public var isEcho: Bool { previous["metadata"].members.contains { $0.name == Marker.key } }
+
+    /// The time of a cancellation that the payer or the merchant has asked for, and that the marker
+    /// hides. The gateway sets marker and cancellation together, so one without the other is theirs.
+    public var hiddenCancellation: Timestamp? {
+        guard type == "customer.subscription.updated", marker.ends(object) else { return nil }
+        if isEcho, let planned = Timestamp(source: previous["cancel_at"].integer) { return planned }
+        let isNewlyEnding = previous["cancel_at_period_end"] == false
+        return isEcho == isNewlyEnding ? nil : Timestamp(source: object.periodSeconds("end"))
+    }
+
+    /// Whether the shop gets it.
+    ///
+    /// - Parameter custody: of its subscription, after the event's effect; nil for an unknown one.
+    public func passes(customerHasMoved: Bool, custody: Subscription.Custody?) -> Bool {
+        guard subscription != nil else { return customer == nil || !customerHasMoved }
+        guard !isEcho, !marker.ends(object) else { return false }
+        // Without a marker, it tells of a time in which Stripe billed the subscription.
+        return !marker.isOn(object) || custody ?? .source == .source
+    }
+}

@@ -1,0 +1,71 @@
+public import Payments
+import Primitives
+public import WebWire
+
+/// The webhook endpoints at Stripe, and the changes that put the gateway between them and the shop.
+public struct SourceEndpoints: Sendable {
+    private let all: [JSONValue]
+    private let owner: MerchantMode
+
+    public init(_ all: [JSONValue], of owner: MerchantMode) { (self.all, self.owner) = (all, owner) }
+
+    /// The endpoints that the gateway has registered.
+    public var own: [String] { all.filter(Marker(owner).isOn).compactMap { $0["id"].text } }
+
+    public func isEnabled(_ id: String) -> Bool { self[id]["status"] == "enabled" }
+
+    private subscript(id: String?) -> JSONValue {
+        id.flatMap { id in all.first { $0["id"].text == id } } ?? .null
+    }
+
+    /// The enabled endpoints that would hear of a subscription's end at Stripe. That of a link's
+    /// notices ignores subscriptions, and one for connected accounts gets none of these.
+    public func listeners(besides old: String?, link: String) -> [String] {
+        all.filter { one in
+            let events = one["enabled_events"].elements.compactMap(\.text)
+            return one["status"] == "enabled" && !Marker(owner).isOn(one) && one["id"].text != old
+                && one["url"].text?.contains("/notices/\(link)") != true
+                && events.contains { $0 == "*" || $0.hasPrefix("customer.subscription.") }
+        }.compactMap { $0["id"].text }
+    }
+
+    /// The two endpoints of the shop. By default the one here has the old one's address.
+    public func names(for order: MoveOrder, among endpoints: [WebhookEndpoint])
+        -> Result<Move.Relay.Names, Move.Stop>
+    {
+        let old = self[order.oldEndpoint]
+        guard order.oldEndpoint == nil || old != .null && !Marker(owner).isOn(old) else {
+            return .failure(.noOldEndpoint)
+        }
+        // An app's endpoint has only its scope.
+        let fitting = endpoints.filter { one in
+            one.isEnabled && one.maker?.app == nil
+                && (order.endpoint.map { $0 == one.id } ?? (old == .null || old["url"].text == one.url))
+        }
+        guard let here = fitting.first, fitting.count == 1 else { return .failure(.noEndpoint) }
+        let events = old == .null ? here.events : old["enabled_events"].elements.compactMap(\.text)
+        return .success(Move.Relay.Names(old: order.oldEndpoint, here: here.id, events: events))
+    }
+
+    /// - Parameter version: of the endpoint here, for a shop without an old one.
+    public func registering(_ names: Move.Relay.Names, origin: String, version: String?)
+        -> SourceWrite
+    {
+        let mode = owner.isLive ? "live" : "test"
+        let needed = RelayedEvent.neededTypes.filter { !names.events.contains($0) }
+        let events = names.events.contains("*") ? ["*"] : names.events + needed
+        let form: SourceWrite.Form = [
+            ("url", "\(origin)/moves/\(owner.merchant)/\(mode)"),
+            ("description", "Sunny passes these events on to the shop."),
+            ("api_version", names.old == nil ? version : self[names.old]["api_version"].text),
+            (Marker.parameter, Marker(owner).value),
+        ]
+        return SourceWrite(.register, "\(names.here)", form + events.map { ("enabled_events[]", $0) })
+    }
+
+    public static func setting(_ id: String, isEnabled: Bool) -> SourceWrite {
+        SourceWrite(isEnabled ? .enable : .disable, id, [("disabled", "\(!isEnabled)")])
+    }
+
+    public static func deleting(_ id: String) -> SourceWrite { SourceWrite(.delete, id) }
+}
