@@ -1,0 +1,248 @@
+"""The cut-over from the simulated Stripe: one side bills each period, and the shop hears the truth.
+
+The tests share a demo and its clock. Each has an account at Stripe and a merchant of its own.
+"""
+
+import hmac
+import json
+import secrets
+import time
+from collections.abc import Iterator
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+import pytest
+import stripe
+from support import wire
+from support.hooks import HookServer, hook_server
+from support.money import Merchant, operate
+from support.processors import ProcessorDemo, running_demo
+from support.stripe_account import Object, StripeAccount
+from support.waiting import eventually
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def demo(module_path: Path) -> Iterator[ProcessorDemo]:
+    with running_demo(ProcessorDemo(module_path / "demo", "stripe:merchant")) as running:
+        yield running
+
+
+class Move:
+    """A shop that has an endpoint on both sides, and already trusts only the secret from Sunny."""
+
+    def __init__(self, demo: ProcessorDemo, hooks: HookServer):
+        self.demo, self.hooks, self.link = demo, hooks, demo.processor("stripe")
+        name, self.merchant = secrets.token_hex(4), Merchant(demo)
+        key, accounts = f"sk_test_{name}", self.link.accounts
+        self.link.set_accounts([*accounts, accounts[0] | {"name": name, "api_key": key, "notice_urls": []}])
+        file = demo.folder.parent / "stripe.env"
+        file.write_text(f"api_key={key}")
+        owner = ["--merchant", self.merchant.id, "--file", file]
+        demo.tell("links", "credentials", "set", self.link.id, *owner)
+        self.stripe = StripeAccount(self.link.base, key)
+        self.shop = StripeAccount(demo.base, self.merchant.key)
+        eventually(lambda: self.stripe.get("customers"))
+
+    def copy(self) -> None:
+        endpoint = {"url": self.hooks.url, "enabled_events": ["*"]}
+        self.old = self.stripe.post("webhook_endpoints", **endpoint)["id"]
+        self.secret = self.shop.post("webhook_endpoints", **endpoint)["secret"]
+        assert self.run("copy")["status"] == "done"
+
+    def run(self, kind: str, **form: Any) -> Object:
+        if kind != "copy" and "dry_run" not in form:
+            form["confirm"] = True
+        self.shop.post("moves", kind=kind, **form)
+        eventually(lambda: self.shop.get("moves/current")["run"]["status"] != "running", within=60)
+        return self.shop.get("moves/current")["run"]
+
+    def cut_over(self, *subscriptions: Object) -> None:
+        share = {"customers": [one["customer"] for one in subscriptions]}
+        run = self.run("cut_over", old_endpoint=self.old, share=share)
+        assert (run["status"], self.findings()) == ("done", {})
+
+    def findings(self) -> dict[str, str]:
+        return {one["stripe_id"]: one["reason"] for one in self.shop.all("moves/current/findings")}
+
+    def there(self, subscription: Object) -> Object:
+        return self.stripe.get(f"subscriptions/{subscription['id']}")
+
+    def here(self, subscription: Object) -> Object:
+        return self.shop.get(f"subscriptions/{subscription['id']}")
+
+    def heard(self, kind: str) -> list[Object]:
+        """The objects of the events that the shop could verify."""
+        found = []
+        for headers, body in list(self.hooks.received):
+            try:
+                event = stripe.Webhook.construct_event(
+                    body, headers["Stripe-Signature"], self.secret
+                )
+            except stripe.SignatureVerificationError:
+                continue
+            if event.type == kind:
+                found.append(json.loads(body)["data"]["object"])
+        return found
+
+    def deleted(self) -> list[str]:
+        return sorted(one["id"] for one in self.heard("customer.subscription.deleted"))
+
+    def endpoints(self) -> dict[str, str]:
+        return {one["id"]: one["status"] for one in self.stripe.all("webhook_endpoints")}
+
+    def periods(self, subscription: Object) -> tuple[int, int]:
+        """The counts of both sides' periods, which have neither a gap nor an overlap."""
+        there = self.stripe.periods(subscription["id"])
+        # The invoices of a subscription that Stripe still bills are listed by Stripe.
+        here = sorted(set(self.shop.periods(subscription["id"])) - set(there))
+        ids = {one["id"] for one in self.stripe.all("invoices", subscription=subscription["id"])}
+        ids |= {one["id"] for one in self.shop.all("invoices", subscription=subscription["id"])}
+        assert len(ids) == len(there + here)
+        assert all(one[1] == other[0] for one, other in pairwise(there + here))
+        return len(there), len(here)
+
+    def advance(self, days: int) -> None:
+        self.demo.tell("clock", "advance", f"{days}d")
+
+
+@pytest.fixture
+def move(demo: ProcessorDemo) -> Iterator[Move]:
+    with hook_server() as hooks:
+        made = Move(demo, hooks)
+        yield made
+        for endpoint in made.endpoints():
+            made.stripe.call("DELETE", f"webhook_endpoints/{endpoint}")
+
+
+def test_each_period_is_billed_once_and_the_shop_hears_only_true_ends(move: Move) -> None:
+    plain, ended, resumed = (move.stripe.subscribe() for _ in range(3))
+    trial, ending = move.stripe.subscribe("trialing"), move.stripe.subscribe("ending")
+    customer = f"customers/{plain['customer']}"
+    move.stripe.post(f"{customer}/balance_transactions", amount=-700, currency="usd")
+    move.copy()
+
+    other = move.stripe.post("webhook_endpoints", url=move.hooks.url, enabled_events=["*"])["id"]
+    assert move.run("cut_over", old_endpoint=move.old)["stop_code"] == "other_endpoint"
+    assert move.findings() == {other: "listening"}
+    move.stripe.call("DELETE", f"webhook_endpoints/{other}")
+    dry = move.run("cut_over", old_endpoint=move.old, dry_run=True)
+    assert move.findings() == {ending["customer"]: "canceling"}
+    assert move.endpoints() == {move.old: "enabled"} and move.there(plain) == plain
+
+    assert move.run("cut_over", old_endpoint=move.old)["report"] == dry["report"]
+    relay = move.shop.get("moves/current")["relay"]["relay_endpoint"]
+    assert move.endpoints() == {move.old: "disabled", relay: "enabled"}
+    assert move.there(plain)["cancel_at_period_end"]
+    assert (move.here(plain)["cancel_at_period_end"], move.here(plain)["metadata"]) == (False, {})
+    assert (move.stripe.get(customer)["balance"], move.shop.get(customer)["balance"]) == (0, -700)
+    log = json.dumps(operate(move.demo, "audit"))
+    assert all(one in log for one in (plain["id"], plain["customer"], move.old))
+
+    move.stripe.call("DELETE", f"subscriptions/{ended['id']}")
+    move.stripe.post(f"subscriptions/{resumed['id']}", cancel_at_period_end=False)
+    eventually(lambda: move.here(ended)["status"] == "canceled")
+    eventually(lambda: move.findings().get(resumed["id"]) == "resumed_at_stripe")
+
+    move.advance(days=32)
+    eventually(lambda: (move.periods(plain), move.periods(trial)) == ((1, 1), (1, 1)), within=40)
+    move.advance(days=32)
+    eventually(lambda: (move.periods(plain), move.periods(trial)) == ((1, 2), (1, 2)), within=40)
+    assert (move.periods(ended), move.periods(resumed)) == ((1, 0), (3, 0))
+    first = lambda: move.shop.all("invoices", subscription=plain["id"])[-1]  # noqa: E731
+    eventually(lambda: first()["amount_paid"] == 800)
+    move.link.await_notices()
+    eventually(lambda: move.deleted() == sorted([ended["id"], ending["id"]]))
+    assert move.there(plain)["status"] == "canceled" and move.here(plain)["status"] == "active"
+    # Sunny's payments through the same account are told once, by Sunny.
+    paid = move.heard("payment_intent.succeeded")
+    assert paid and not any("sunny_reference" in one["metadata"] for one in paid)
+
+    move.run("back")
+    assert move.findings()[plain["customer"]] == "period_ended"
+    assert move.endpoints()[move.old] == "disabled"
+
+
+def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) -> None:
+    moved, stays = move.stripe.subscribe(), move.stripe.subscribe()
+    move.copy()
+    move.cut_over(moved)
+
+    move.shop.post(f"subscriptions/{stays['id']}", metadata={"plan": "team"})
+    move.shop.post(f"subscriptions/{moved['id']}", metadata={"plan": "solo"})
+    assert move.there(stays)["metadata"] == {"plan": "team"}
+    assert "plan" not in move.there(moved)["metadata"]
+    mirrors = {one["id"]: one["metadata"] for one in move.shop.all("subscriptions")}
+    assert mirrors == {stays["id"]: {"plan": "team"}, moved["id"]: {"plan": "solo"}}
+    eventually(lambda: len(move.heard("customer.subscription.updated")) == 2)
+    refused = move.shop.send("POST", f"subscriptions/{moved['id']}", billing_cycle_anchor="now")
+    assert refused.json["error"]["code"] == "billed_at_stripe"
+
+    [charge] = move.stripe.all("charges", customer=moved["customer"])
+    move.hooks.status = 500
+    assert move.shop.post("refunds", charge=charge["id"], amount=300)["status"] == "succeeded"
+    eventually(lambda: move.heard("charge.refunded"))
+    move.hooks.status = 200
+    eventually(lambda: len(move.heard("charge.refunded")) > 1, what="Stripe's retry")
+
+    for one in (moved, stays):
+        move.stripe.post(f"customers/{one['customer']}", name="Grace")
+    new = move.stripe.subscribe()
+    eventually(lambda: new["id"] in [one["id"] for one in move.shop.all("subscriptions")])
+    move.link.await_notices()
+    renamed = [one["id"] for one in move.heard("customer.updated") if one["name"] == "Grace"]
+    assert renamed == [stays["customer"]]
+    assert move.shop.get(f"customers/{stays['customer']}")["name"] == "Grace"
+    assert move.shop.get(f"customers/{moved['customer']}")["name"] == "Ada"
+
+    event = {"type": "customer.subscription.deleted", "livemode": False, "data": {"object": stays}}
+    body, now = json.dumps(event), int(time.time())
+    code = hmac.new(move.secret.encode(), f"{now}.{body}".encode(), "sha256").hexdigest()
+    headers = {"Stripe-Signature": f"t={now},v1={code}", "Content-Type": "application/json"}
+    path = f"/moves/{move.merchant.id}/test"
+    assert wire.send(move.demo.base, "POST", path, body, headers).status == 400
+    assert move.deleted() == []
+
+    # A change whose answer is lost may still take effect.
+    move.link.control("disconnect after all count 1")
+    lost = move.shop.send("POST", f"subscriptions/{stays['id']}", description="lost")
+    assert lost.status >= 500
+    move.run("cut_over", share={"customers": [stays["customer"]]})
+    assert move.findings() == {stays["customer"]: "unanswered_call"}
+
+
+def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:
+    noted, ending, ended, larger = all_four = [move.stripe.subscribe() for _ in range(4)]
+    customer = f"customers/{noted['customer']}"
+    move.stripe.post(f"{customer}/balance_transactions", amount=-700, currency="usd")
+    move.copy()
+    move.cut_over(*all_four)
+
+    def resize(quantity: int) -> None:
+        items = [{"id": larger["items"]["data"][0]["id"], "quantity": quantity}]
+        move.shop.post(f"subscriptions/{larger['id']}", items=items, proration_behavior="none")
+
+    move.shop.post(customer, name="Grace", balance=-250, address={"city": "Bonn"})
+    move.shop.post(f"subscriptions/{noted['id']}", metadata={"seat": "1"}, description="Team")
+    move.shop.post(f"subscriptions/{ending['id']}", cancel_at_period_end=True)
+    move.shop.call("DELETE", f"subscriptions/{ended['id']}")
+    resize(2)
+
+    assert move.run("back")["status"] == "done"
+    assert move.findings() == {larger["customer"]: "changed_here"}
+    assert move.endpoints()[move.old] == "disabled"
+    back, there = move.stripe.get(customer), move.there(noted)
+    assert (back["name"], back["balance"], back["address"]["city"]) == ("Grace", -250, "Bonn")
+    assert (there["metadata"], there["description"]) == ({"seat": "1"}, "Team")
+    assert [move.there(one)["cancel_at_period_end"] for one in (noted, ending)] == [False, True]
+    assert move.there(ended)["status"] == "canceled"
+
+    resize(1)
+    assert (move.run("back")["status"], move.findings()) == ("done", {})
+    assert move.endpoints() == {move.old: "enabled"}
+    assert move.shop.get("moves/current")["relay"]["status"] == "off"
+    move.advance(days=32)
+    eventually(lambda: [move.periods(one) for one in all_four] == [(2, 0), (1, 0), (1, 0), (2, 0)])
+    assert move.shop.all("invoices") == [] and move.deleted() == [ended["id"]]
