@@ -67,10 +67,11 @@ final class MovingWorld {
     var sides: BothSides {
         var source = SourceSide(foreign: "cus_1")
         (source.details, source.debt) = (world.customer.details, debt)
-        (source.balance, source.ownTransactions) = (balance, transactions)
+        (source.balance, source.ownSum) = (balance, Marker(world.owner).sum(of: transactions))
         source.currency = world.currency
         source.subscriptions = there.map { one in
-            var (copy, json) = (one.terms, Marker(world.owner).hidden(in: one.json))
+            let json = Marker(world.owner).hidden(in: one.json)
+            var copy = one.terms
             if json["cancel_at_period_end"] == true {
                 copy.cancellation = .init(
                     at: copy.period.end, isAtPeriodEnd: true, requested: world.now)
@@ -89,7 +90,7 @@ final class MovingWorld {
     func commit(_ change: HandoverChange) throws {
         try world.give(.move(change.move))
         handover = change.handover
-        reasons += change.remarks.map(\.reason)
+        reasons += change.findings.map(\.stay.reason)
     }
 
     /// Takes steps as one leader, which may end after some.

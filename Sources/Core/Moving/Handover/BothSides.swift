@@ -42,8 +42,8 @@ public struct BothSides: Sendable {
         source.subscriptions.first { $0.id == id }
     }
 
-    func remark(_ reason: StayReason, _ detail: String? = nil) -> Remark {
-        Remark(.customer, source.foreign, reason, detail: detail)
+    func finding(_ stay: Stay) -> Tally.Finding {
+        Tally.Finding(kind: .customer, foreign: source.foreign, stay: stay)
     }
 }
 
@@ -55,6 +55,8 @@ public struct SourceSide: Sendable {
         public let json: JSONValue
         /// As if it had no marker; nil for one that cannot be copied.
         public let copy: Payments.Subscription?
+        /// Whether it lacks a copy because of its own terms, and not of its card.
+        public var isUnsupported = false
         /// The lines of its newest invoices that are not void. Needed once its marker has ended it.
         public var lines: [JSONValue] = []
 
@@ -81,7 +83,7 @@ public struct SourceSide: Sendable {
     public var details: Customer.Details?
     public var isDeleted = false
     /// The reason why the customer cannot be billed here.
-    public var obstacle: Remark?
+    public var obstacle: Stay?
     /// `openInvoice` or `pendingItem`. Needed where `Marking.needsDebts` says so.
     public var debt: StayReason?
     public var subscriptions: [Subscription] = []
@@ -89,23 +91,10 @@ public struct SourceSide: Sendable {
     public var cards: [PaymentMethodID: String] = [:]
     public var balance: Int64 = 0
     public var currency: Currency?
-    /// The gateway's own balance transactions.
-    public var ownTransactions: [JSONValue] = []
+    /// The sum of the gateway's own balance transactions.
+    public var ownSum: Int64 = 0
 
     public init(foreign: String) { self.foreign = foreign }
-}
-
-/// A finding before it is stored.
-public struct Remark: Hashable, Sendable {
-    public let object: MovedKind
-    public let foreign: String
-    public let reason: StayReason
-    public let detail: String?
-
-    public init(_ object: MovedKind, _ foreign: String, _ reason: StayReason, detail: String? = nil)
-    {
-        (self.object, self.foreign, self.reason, self.detail) = (object, foreign, reason, detail)
-    }
 }
 
 extension Handover {

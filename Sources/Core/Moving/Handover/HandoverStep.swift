@@ -37,7 +37,7 @@ public enum HandoverStep: Sendable {
             guard case .write(let writes) = step, sides.sent[writes[0]] == .rejected else {
                 return step
             }
-            change.remarks = [sides.remark(.refusedByStripe, "balance")]
+            change.findings = [sides.finding(Stay(.refusedByStripe, "balance"))]
         }
         change.handover.due = sides.handover.promises.map(\.until).min()
         if change.handover.due.map({ $0 <= sides.now }) == true { return .wait }
@@ -52,7 +52,7 @@ public enum HandoverStep: Sendable {
             let currency = source.currency ?? billing.currency,
             billing.currency ?? currency == currency
         else { return nil }
-        let foreign = source.balance &- sides.marker.sum(of: source.ownTransactions)
+        let foreign = source.balance &- source.ownSum
         if foreign != sides.handover.copiedBalance {
             var change = HandoverChange(sides)
             change.move.adjustment = Money(
@@ -62,7 +62,7 @@ public enum HandoverStep: Sendable {
         }
         let amount = (billing.isAtSource ? billing.balance : 0) &- source.balance
         // Before its first cut-over, nothing of a customer is changed at Stripe.
-        guard amount != 0, sides.handover.state != .atSource || !source.ownTransactions.isEmpty
+        guard amount != 0, sides.handover.state != .atSource || source.ownSum != 0
         else { return nil }
         let form: SourceWrite.Form = [
             ("amount", "\(amount)"), ("currency", currency.code.lowercased()),
@@ -70,7 +70,7 @@ public enum HandoverStep: Sendable {
             (Marker.parameter, sides.marker.value),
         ]
         return .write([
-            SourceWrite(.balance, source.foreign, form, number: source.ownTransactions.count)
+            SourceWrite(.balance, source.foreign, form, number: source.ownSum)
         ])
     }
 }
@@ -80,7 +80,7 @@ public struct HandoverChange: Sendable {
     /// It is due at once, unless the step says otherwise. So any leader goes on with it.
     public var handover: Handover
     public var move: BillingMove
-    public var remarks: [Remark] = []
+    public var findings: [Tally.Finding] = []
 
     init(_ sides: BothSides) {
         (handover, move) = (sides.handover, BillingMove(sides.customer))

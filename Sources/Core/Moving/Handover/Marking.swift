@@ -23,7 +23,7 @@ public struct Marking {
     private var marked: [SourceSide.Subscription] { open.filter { sides.marker.ends($0.json) } }
     private var unmarked: [SourceSide.Subscription] { open.filter { !sides.marker.ends($0.json) } }
 
-    var hasMarks: Bool { !marked.isEmpty }
+    public var hasMarks: Bool { !marked.isEmpty }
     /// The subscriptions that a cut-over would move.
     public var count: Int { open.count }
     /// Once all are marked, Stripe collects its debts by itself, and the customer moves.
@@ -36,20 +36,20 @@ public struct Marking {
     }
 
     /// The reason for the customer to stay.
-    public var obstacle: Remark? {
-        if sides.customer.details == nil { return sides.remark(.deletedHere) }
+    public var obstacle: Stay? {
+        if sides.customer.details == nil { return Stay(.deletedHere) }
         if let found = sides.source.obstacle { return found }
         for one in open {
-            if let reason = reason(against: one) { return sides.remark(reason, one.foreign) }
+            if let reason = reason(against: one) { return Stay(reason, one.foreign) }
         }
         guard needsDebts else { return nil }
         let patience = BothSides.callMilliseconds
         if let call = sides.handover.unansweredCall,
             sides.now < call.advanced(byMilliseconds: patience)
         {
-            return sides.remark(.unansweredCall)
+            return Stay(.unansweredCall)
         }
-        return sides.source.debt.map { sides.remark($0) }
+        return sides.source.debt.map { Stay($0) }
     }
 
     private func reason(against one: SourceSide.Subscription) -> StayReason? {
@@ -97,7 +97,7 @@ public struct Marking {
         guard marked.isEmpty else { return .write(marked.map(unmark)) }
         var change = HandoverChange(sides)
         change.rest(with: sides.handover.promises, isAtSource: sides.isAtSource)
-        change.remarks = obstacle.map { [$0] } ?? []
+        change.findings = obstacle.map { [sides.finding($0)] } ?? []
         return .commit(change)
     }
 

@@ -26,7 +26,7 @@ struct PromiseCheck {
                 kept.append(promise)
                 continue
             }
-            let (next, promise) = check(promise, here, there, period, remarks: &change.remarks)
+            let (next, promise) = check(promise, here, there, period, findings: &change.findings)
             if next != here { change.move.handed.append(next) }
             if let promise { kept.append(promise) }
         }
@@ -37,9 +37,9 @@ struct PromiseCheck {
 
     private func check(
         _ promise: Handover.Promise, _ here: Subscription, _ there: SourceSide.Subscription,
-        _ period: Period, remarks: inout [Remark]
+        _ period: Period, findings: inout [Tally.Finding]
     ) -> (Subscription, Handover.Promise?) {
-        func remark(_ reason: StayReason) { remarks.append(Remark(.subscription, there.foreign, reason)) }
+        func remark(_ reason: StayReason) { findings.append(.init(kind: .subscription, foreign: there.foreign, stay: Stay(reason))) }
         var (next, promise) = (here, promise)
         guard sides.marker.isOn(there.json) else {
             next = there.copy ?? here
@@ -79,7 +79,7 @@ struct PromiseCheck {
         of there: SourceSide.Subscription, into here: inout Subscription,
         _ promise: inout Handover.Promise
     ) -> Bool {
-        guard var copy = there.copy else { return false }
+        guard var copy = there.copy else { return !there.isUnsupported }
         if there.hasEnded, copy.discounts.isEmpty {
             // Stripe may drop the discounts of a subscription that it ends.
             let isUsed = copy.period.end != promise.until

@@ -31,19 +31,19 @@ public struct Returning {
     }
 
     /// The reason for the customer to stay here.
-    public var obstacle: Remark? {
-        guard let details = sides.customer.details else { return sides.remark(.deletedHere) }
+    public var obstacle: Stay? {
+        guard let details = sides.customer.details else { return Stay(.deletedHere) }
         guard let theirs = sides.source.details, pairs.count == sides.handover.promises.count else {
-            return sides.source.obstacle ?? sides.remark(.unreadable)
+            return sides.source.obstacle ?? Stay(.unreadable)
         }
         let billing = details.billing
         for id in billing.subscriptions where sides.here[id]?.custody == .own {
             let foreign = sides.there(id)?.foreign
-            return sides.remark(foreign == nil ? .changedHere : .periodEnded, foreign ?? "\(id)")
+            return Stay(foreign == nil ? .changedHere : .periodEnded, foreign ?? "\(id)")
         }
         for (promise, (here, there)) in zip(sides.handover.promises, pairs) {
             if let reason = reason(against: here, there, promise) {
-                return sides.remark(reason, there.foreign)
+                return Stay(reason, there.foreign)
             }
         }
         let (other, source) = (theirs.billing, sides.source)
@@ -54,7 +54,7 @@ public struct Returning {
             ("tax_exempt", billing.taxExemption != other.taxExemption),
             ("currency", billing.balance != 0 && source.currency ?? billing.currency != billing.currency),
         ]
-        return differences.first { $0.1 }.map { sides.remark(.changedHere, $0.0) }
+        return differences.first { $0.1 }.map { Stay(.changedHere, $0.0) }
     }
 
     private func lasting(_ discount: Discount?) -> DiscountID? {
@@ -78,9 +78,9 @@ public struct Returning {
         let ended = pairs.first {
             $0.there.hasEnded && marker.ends($0.there.json) && $0.here.status.ended == nil
         }
-        if let ended { return staying(sides.remark(.periodEnded, ended.there.foreign)) }
+        if let ended { return staying(Stay(.periodEnded, ended.there.foreign)) }
         guard pairs.count == sides.handover.promises.count else {
-            return staying(sides.remark(.unreadable))
+            return staying(Stay(.unreadable))
         }
         let writes: [SourceWrite]
         if let write = customerWrite, sides.sent[write] != .accepted {
@@ -92,7 +92,7 @@ public struct Returning {
             writes = pairs.compactMap(write)
         }
         if let refused = writes.first(where: { sides.sent[$0] == .rejected }) {
-            return staying(sides.remark(.refusedByStripe, refused.object))
+            return staying(Stay(.refusedByStripe, refused.object))
         }
         guard writes.isEmpty else { return .write(writes) }
         var change = HandoverChange(sides)
@@ -106,10 +106,10 @@ public struct Returning {
     }
 
     /// The check of the promises then finds the subscriptions that have gone back already.
-    private func staying(_ remark: Remark) -> HandoverStep {
+    private func staying(_ stay: Stay) -> HandoverStep {
         var change = HandoverChange(sides)
         change.rest(with: sides.handover.promises, isAtSource: false)
-        change.remarks = [remark]
+        change.findings = [sides.finding(stay)]
         return .commit(change)
     }
 

@@ -30,19 +30,22 @@ public struct SourceEndpoints: Sendable {
     }
 
     /// The two endpoints of the shop. By default the one here has the old one's address.
-    public func names(for order: MoveOrder, among endpoints: [WebhookEndpoint])
-        -> Result<Move.Relay.Names, Move.Stop>
-    {
+    ///
+    /// - Parameter known: those of an earlier cut-over, of which only the one here can change.
+    public func names(
+        for order: MoveOrder, among endpoints: [WebhookEndpoint], known: Move.Relay.Names?
+    ) -> Result<Move.Relay.Names, Move.Stop> {
         let old = self[order.oldEndpoint]
         guard order.oldEndpoint == nil || old != .null && !Marker(owner).isOn(old) else {
             return .failure(.noOldEndpoint)
         }
+        let chosen = order.endpoint ?? known?.here
         // An app's endpoint has only its scope.
-        let fitting = endpoints.filter { one in
-            one.isEnabled && one.maker?.app == nil
-                && (order.endpoint.map { $0 == one.id } ?? (old == .null || old["url"].text == one.url))
+        let fitting = endpoints.filter { $0.isEnabled && $0.maker?.app == nil }.filter { one in
+            chosen.map { $0 == one.id } ?? (old == .null || old["url"].text == one.url)
         }
         guard let here = fitting.first, fitting.count == 1 else { return .failure(.noEndpoint) }
+        if let known { return .success(.init(old: known.old, here: here.id, events: known.events)) }
         let events = old == .null ? here.events : old["enabled_events"].elements.compactMap(\.text)
         return .success(Move.Relay.Names(old: order.oldEndpoint, here: here.id, events: events))
     }
@@ -68,4 +71,22 @@ public struct SourceEndpoints: Sendable {
     }
 
     public static func deleting(_ id: String) -> SourceWrite { SourceWrite(.delete, id) }
+}
+
+extension Move.Relay {
+    public var names: Names? {
+        switch self {
+        case .off: nil
+        case .registering(let names), .disabling(let names, _), .on(let names, _),
+            .enabling(let names, _):
+            names
+        }
+    }
+
+    public var own: Own? {
+        switch self {
+        case .off, .registering: nil
+        case .disabling(_, let own), .on(_, let own), .enabling(_, let own): own
+        }
+    }
 }

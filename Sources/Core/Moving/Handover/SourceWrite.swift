@@ -26,9 +26,9 @@ public struct SourceWrite: Hashable, Sendable {
     public let object: String
     public let form: String
     /// Tells a further transaction of one amount from a repetition.
-    private let number: Int
+    private let number: Int64
 
-    init(_ action: Action, _ object: String, _ form: Form = [], number: Int = 0) {
+    init(_ action: Action, _ object: String, _ form: Form = [], number: Int64 = 0) {
         (self.action, self.object, self.number) = (action, object, number)
         self.form = FormText.text(form)
     }

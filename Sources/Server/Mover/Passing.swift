@@ -1,0 +1,74 @@
+import Cluster
+import Connectors
+import Environment
+import Gateway
+import Moving
+import Payments
+import Primitives
+import WebWire
+
+/// Passes a shop's request on to Stripe, while that bills its customer. Loop only.
+///
+///     the side ─▶ `unansweredCall` ─▶ Stripe ─▶ the mirror ─▶ the answer
+struct Passing {
+    let source: Source
+    let request: PassedRequest
+    let deadline: MonotonicInstant
+
+    private var replica: Replica<GatewayMachine> { source.shard.replica }
+
+    func reply() async -> QueryReply {
+        do {
+            guard let id = request.customer else { return .move(try await send()) }
+            guard await isAtSource(id) else { return .failure(.lockTimeout) }
+            guard request.method != "GET" else { return .move(try await send()) }
+            return try await source.holding(id) { () throws(SourceFault) in
+                await isAtSource(id) ? .move(try await change(id)) : .failure(.lockTimeout)
+            }
+        } catch { return .failure(.unavailable) }
+    }
+
+    /// A cut-over may have begun or ended since the request's ids were resolved. It takes all of a
+    /// customer's subscriptions, so one that Stripe still bills stands for the request's.
+    private func isAtSource(_ id: CustomerID) async -> Bool {
+        guard let handover: Handover = await replica.stored(id.stem), !handover.isUnderway else {
+            return false
+        }
+        guard handover.state != .atSource else { return true }
+        for id in await replica.customer(id)?.details?.billing.subscriptions ?? [] {
+            let subscription: Subscription? = await replica.stored(id.stem)
+            if subscription?.custody == .source { return true }
+        }
+        return false
+    }
+
+    private func change(_ id: CustomerID) async throws(SourceFault) -> MoveReply {
+        let now = source.now
+        var earlier: Timestamp?
+        try await source.change(id) { (earlier, $0.unansweredCall) = ($0.unansweredCall, now) }
+        let reply = try await send()
+        // These two may come while the change is still being made.
+        if case .answered(let status, _) = reply, status < 500, status != 409 {
+            _ = try? await source.change(id) { $0.unansweredCall = earlier }
+        }
+        // The change's event repeats this.
+        _ = try? await CustomerHandover(id, source)?.advance()
+        return reply
+    }
+
+    private func send() async throws(SourceFault) -> MoveReply {
+        // The caller has given up, and may have asked for the opposite since.
+        guard source.loop.now < deadline else { throw .silent }
+        let headers = [
+            request.version.map { "Stripe-Version: \($0)" },
+            request.key.map { "Idempotency-Key: \($0)" },
+            request.method == "POST" ? "Content-Type: application/x-www-form-urlencoded" : nil,
+        ]
+        let answer = try await source.calls.send(
+            WebCall(
+                "move_pass", request.method, String(request.target.dropFirst("/v1".count)),
+                headers: headers.compactMap { $0 }, body: [.text(request.body)]))
+        guard JSONValue(parsing: answer.body) != nil else { throw .silent }
+        return .answered(status: answer.status, body: answer.body)
+    }
+}

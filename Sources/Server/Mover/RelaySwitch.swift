@@ -1,0 +1,123 @@
+import Cluster
+import Connectors
+import Environment
+import Gateway
+import Moving
+import Payments
+import Primitives
+import WebWire
+
+// Stripe's events always have an enabled endpoint.
+//
+//   off ─▶ registering ─▶ disabling (the old one) ─▶ on ─▶ enabling (the old one) ─▶ off
+
+/// Puts the gateway's endpoint at Stripe in the place of the shop's, and takes it out. Loop only.
+struct RelaySwitch {
+    let source: Source
+    let move: Move
+
+    private typealias Survey = (
+        endpoints: SourceEndpoints, names: Move.Relay.Names, version: String?
+    )
+
+    /// Whether subscriptions may be marked now. Stops the run if the shop could hear of that.
+    func isOn() async throws(SourceFault) -> Bool {
+        let (endpoints, names, _) = try await survey()
+        guard case .on(names, let own) = move.relay else { return false }
+        return endpoints.isEnabled(own.id) && names.old.map(endpoints.isEnabled) != true
+    }
+
+    func stepOn() async throws(SourceFault) {
+        let (endpoints, names, version) = try await survey()
+        guard let own = move.relay.own, endpoints.isEnabled(own.id) else {
+            try await set(.registering(names))
+            // Stripe shows a secret only once, so an endpoint from before a crash is of no use.
+            for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
+            let write = endpoints.registering(names, origin: move.run.order.origin, version: version)
+            guard let made = try await send(write), let id = made.sourceID,
+                let secret = made["secret"].text
+            else {
+                if names.old.map(endpoints.isEnabled) != false { try await set(.off) }
+                throw .stop(.endpointRefused)
+            }
+            return try await set(.disabling(names, .init(id: id, secret: secret)))
+        }
+        if let old = names.old, endpoints.isEnabled(old) {
+            try await set(.disabling(names, own))
+            guard try await send(SourceEndpoints.setting(old, isEnabled: false)) != nil else {
+                throw .stop(.endpointRefused)
+            }
+        }
+        try await set(.on(names, own))
+    }
+
+    func turnOff() async throws(SourceFault) {
+        guard let names = move.relay.names else { return }
+        if let own = move.relay.own { try await set(.enabling(names, own)) }
+        let endpoints = try await list()
+        if let old = names.old, endpoints.has(old), !endpoints.isEnabled(old),
+            try await send(SourceEndpoints.setting(old, isEnabled: true)) == nil
+        {
+            throw .stop(.endpointRefused)
+        }
+        for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
+        try await set(.off)
+    }
+
+    private func list() async throws(SourceFault) -> SourceEndpoints {
+        SourceEndpoints(try await source.calls.all("/webhook_endpoints"), of: source.owner)
+    }
+
+    private func survey() async throws(SourceFault) -> Survey {
+        let (endpoints, owner) = (try await list(), source.owner)
+        let here = await source.shard.replica.endpoints(of: owner.merchant, isLive: owner.isLive)
+        let old = move.relay.names.map(\.old) ?? move.run.order.oldEndpoint
+        if let named = move.run.order.oldEndpoint, !endpoints.has(named) { throw .stop(.noOldEndpoint) }
+        let listeners = endpoints.listeners(besides: old, link: source.link)
+        guard listeners.isEmpty else { throw try await stop(for: listeners) }
+        switch endpoints.names(for: move.run.order, among: here, known: move.relay.names) {
+        case .success(let names):
+            return (endpoints, names, here.first { $0.id == names.here }?.apiVersion)
+        case .failure(let stop): throw .stop(stop)
+        }
+    }
+
+    /// Names the endpoints in findings. The run then begins anew, which removes these.
+    private func stop(for listeners: [String]) async throws(SourceFault) -> SourceFault {
+        var tally = Tally()
+        for id in listeners { tally.stay(.webhookEndpoint, id, Stay(.listening)) }
+        let slot = source.owner.merchant.stem.slot
+        let facts = tally.findings.map {
+            source.fact(of: $0, source.shard.newStem(in: slot), run: move.run.number)
+        }
+        try await source.change { next in
+            guard next.run == move.run else { return [] }
+            (next.run.phase, next.run.cursor, next.run.report) = (.starting, nil, MoveReport())
+            (next.run.state, next.due) = (.stopped(.otherEndpoint), nil)
+            return facts
+        }
+        return .stop(.otherEndpoint)
+    }
+
+    private func set(_ relay: Move.Relay) async throws(SourceFault) {
+        try await source.change { next in
+            next.relay = relay
+            return []
+        }
+    }
+
+    /// Nil if Stripe rejects it. Each follows from a new list, so it needs no earlier key.
+    private func send(_ write: SourceWrite) async throws(SourceFault) -> JSONValue? {
+        let audit = SourceAudit(source, by: move.run.maker)
+        let answer = try await audit.send(write, seed: source.shard.random.bytes(16))
+        switch answer.status {
+        case 400, 404: return nil
+        case 401, 403: throw .stop(.keyRefused)
+        default:
+            guard answer.status == 200, let json = JSONValue(parsing: answer.body) else {
+                throw .silent
+            }
+            return json
+        }
+    }
+}
