@@ -154,7 +154,8 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         #expect(try refusal { try move.world.cancel(move.id) }.code == "billed_at_stripe")
         try move.advance(stepCount: stepCount)
         try move.advance()
-        #expect(move.there.prefix(2).map(\.isEnding) == [false, true] && move.there[2].ended != nil)
+        #expect(
+            move.there.prefix(2).map(\.isEnding) == [false, true] && move.there[2].ended != nil)
         try move.reach("2026-06-01")
         #expect(move.handover.state == .atSource && move.periods.isEmpty)
     }

@@ -151,7 +151,7 @@ package struct BillingDesk: Sendable {
     /// Decides in the customer's lane, and commits. The caller holds no lane.
     ///
     /// - Returns: nil when the engine refuses, or the term ends before the commit.
-    func commit(_ input: BillingInput, of customer: CustomerID) async -> BillingDecision? {
+    package func commit(_ input: BillingInput, of customer: CustomerID) async -> BillingDecision? {
         var held = [Lane.customer(customer)]
         while true {
             for lane in held { await shard.lanes.enter(lane) }

@@ -110,12 +110,16 @@ struct CustomerCopy: Sendable {
         if withTransactions || read.balance != billing.balance
             || read.balance != handover?.copiedBalance ?? 0
         {
-            read.ownSum = Marker(owner).sum(of: try await calls.all(path + "/balance_transactions"))
+            let transactions = try await calls.all(path + "/balance_transactions")
+            read.ownSum = Marker(owner).sum(of: transactions)
+            // One of the gateway's may have come between the two reads.
+            guard let last = transactions.first, Marker(owner).isOn(last) else { return read }
+            guard last["ending_balance"].integer == read.balance else { throw .silent }
         }
         return read
     }
 
-    private func subscription(_ foreign: String) async throws(SourceFault) -> JSONValue? {
+    func subscription(_ foreign: String) async throws(SourceFault) -> JSONValue? {
         try await source.calls.get(
             "/subscriptions/\(FormText.escaped(foreign))",
             [("expand[]", "discounts.source.coupon.applies_to")])
@@ -162,7 +166,7 @@ struct CustomerCopy: Sendable {
     /// A customer that has been cut over only gains cards, and subscriptions that Stripe bills. One
     /// that is changing sides is left alone.
     ///
-    /// - Parameter isForced: whether to store all of it on any side.
+    /// - Parameter isForced: whether to store one that is being marked.
     func store(_ mirror: CustomerMirror, isForced: Bool = false) async throws(SourceFault) -> Tally
     {
         var tally = mirror.stays
@@ -209,10 +213,12 @@ struct CustomerCopy: Sendable {
         let isMirror: Bool
         switch handover.state {
         case .atSource: isMirror = true
-        case .promised, .done: isMirror = isForced
-        case .marking, .returning:
+        case .promised, .done: isMirror = false
+        case .marking:
             guard isForced else { return [] }
-            isMirror = true
+            isMirror = details.billing.isAtSource
+        // Its changes here are still to be carried back.
+        case .returning: return []
         }
         // A card file has made the customer, and the merchant has since begun to bill it here.
         if old == nil, let billing = stored?.details?.billing, !billing.isAtSource,
@@ -240,7 +246,7 @@ struct CustomerCopy: Sendable {
             }
         }
         move.mirrors = mirror.subscriptions
-        for id in mirror.marked where handover.due == nil {
+        for id in mirror.marked where handover.due.map({ $0 > source.now }) ?? true {
             // A restore has lost the handover of this one.
             let known: Subscription? = await replica.stored(id.stem)
             if known?.custody ?? .source == .source { handover.due = source.now }
@@ -315,7 +321,7 @@ struct CustomerCopy: Sendable {
         }
 
         func decide(in context: CommandContext) async throws(Refusal) -> Change {
-            let change = try await DeleteCustomer(id: id).decide(in: context)
+            let change = try await DeleteCustomer(id: id, isMirrored: true).decide(in: context)
             guard case .commit(let facts, let shown) = change else { return change }
             let untold: [ShardEvent] = facts.compactMap {
                 switch $0 {

@@ -84,13 +84,11 @@ struct CustomerHandover: Sendable {
                 result.stay = change.findings.first { $0.kind == .customer }?.stay ?? result.stay
             case .write(let writes):
                 // One that Stripe keeps refusing waits for the timer.
-                guard try await send(writes, &sent) else { return Result(stay: Stay(.refusedByStripe)) }
-                side = try await reader.read(mayMark: wanted == .cutOver)
-            case .wait, .rest:
-                if side.isDeleted, try await reader.copy.read(foreign).isDeleted {
-                    _ = try await reader.copy.delete(id)
+                guard try await send(writes, &sent) else {
+                    return Result(stay: Stay(.refusedByStripe))
                 }
-                return result
+                side = try await reader.read(mayMark: wanted == .cutOver)
+            case .wait, .rest: return result
             }
         }
         throw .silent
@@ -147,13 +145,15 @@ struct CustomerHandover: Sendable {
         let isReplayed = writes.contains { sent[$0] != nil }
         let now = source.now
         guard
-            let handover = try await source.change(id, { handover in
-                handover.due = min(handover.due ?? now, now)
-                if isReplayed { handover.attempt += 1 }
-            })
+            let handover = try await source.change(
+                id,
+                { handover in
+                    handover.due = min(handover.due ?? now, now)
+                    if isReplayed { handover.attempt += 1 }
+                })
         else { throw .silent }
         for write in writes {
-            switch try await audit.send(write, seed: handover.attempt.encoded).status {
+            switch try await audit.send(write, seed: Array("\(handover.attempt)".utf8)).status {
             case 200: sent[write] = .accepted
             case 400, 402, 403, 404:
                 sent[write] = .rejected

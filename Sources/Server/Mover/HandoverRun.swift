@@ -31,7 +31,9 @@ struct HandoverRun: Sendable {
             return try await page(before: nil)
         case (.cutOver, _):
             let isOn = try await relay.isOn()
-            guard !isOn, !run.order.isDry else { return RunStep(phase: .handover, cursor: run.cursor) }
+            guard !isOn, !run.order.isDry else {
+                return RunStep(phase: .handover, cursor: run.cursor)
+            }
             try await relay.stepOn()
             return RunStep(phase: .relay, cursor: run.cursor)
         case (.back, .handover): return try await page(before: run.order.isDry ? nil : .relay)
@@ -53,7 +55,8 @@ struct HandoverRun: Sendable {
         case .atSource: false
         case .marking, .promised, .returning: true
         case .done:
-            await replica.customer(handover.customer)?.details?.billing.subscriptions.isEmpty == false
+            await replica.customer(handover.customer)?.details?.billing.subscriptions.isEmpty
+                == false
         }
     }
 
@@ -73,7 +76,9 @@ struct HandoverRun: Sendable {
             }
         case .percent:
             let (records, next) = try await source.page(.handover, after: run.cursor)
-            (candidates, step.cursor) = (records.compactMap(Handover.init).map(\.customer), next)
+            (candidates, step.cursor) = (
+                records.compactMap(Handover.init(record:)).map(\.customer), next
+            )
         }
         for id in candidates {
             guard let handover: Handover = await replica.stored(id.stem),
@@ -99,8 +104,11 @@ struct HandoverRun: Sendable {
 
     /// A customer without subscriptions has nothing to wait for, and is in every percentage.
     private func isInShare(_ id: CustomerID, _ billing: CustomerBilling) -> Bool {
-        guard case .percent(let percent) = share, !billing.subscriptions.isEmpty else { return true }
-        return sha256Digest(of: id.encoded).prefix(4).reduce(0) { $0 << 8 | Int($1) } % 100 < percent
+        guard case .percent(let percent) = share, !billing.subscriptions.isEmpty else {
+            return true
+        }
+        return sha256Digest(of: id.encoded).prefix(4).reduce(0) { $0 << 8 | Int($1) } % 100
+            < percent
     }
 
     /// Stripe's ids of those that the run would change there.

@@ -27,6 +27,17 @@ package actor MoverService: MoverRole {
     private var drivers: [MerchantMode: Bool] = [:]
     /// False in a restored shard that is closed, which must not call Stripe.
     private var isOpen = false
+    private var backlogs: [MerchantMode: Backlog] = [:]
+
+    /// The due handovers of one owner. They wait here, and not in the scheduler's few places.
+    private struct Backlog {
+        var workerCount = 0
+        var waiting: ArraySlice<CustomerID> = []
+        var known: Set<CustomerID> = []
+    }
+
+    /// Due handovers of one owner at a time. Its payments wait behind their calls.
+    private static let followedCountMax = 8
 
     package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
 
@@ -60,9 +71,29 @@ package actor MoverService: MoverRole {
     package func perform(due id: RecordID) async {
         switch await shard.replica.record(id) {
         case .move(let move)?: wake(move.owner)
-        // handover: a due Handover
+        case .handover(let handover)?: await follow(handover.customer, of: handover.owner)
         default: return
         }
+    }
+
+    /// A handover that stays due is retried by the scheduler, and counts as overdue billing.
+    private func follow(_ id: CustomerID, of owner: MerchantMode) async {
+        guard isOpen, let move: Move = await shard.replica.stored(owner.moveID.stem) else { return }
+        guard backlogs[owner, default: Backlog()].known.insert(id).inserted else { return }
+        backlogs[owner]?.waiting.append(id)
+        guard backlogs[owner]?.workerCount ?? 0 < Self.followedCountMax else { return }
+        backlogs[owner]?.workerCount += 1
+        let source = source(of: move)
+        while !shard.hasEnded, let id = backlogs[owner]?.waiting.popFirst() {
+            try? await source.holding(id) { () throws(SourceFault) in
+                let handover: Handover? = await shard.replica.stored(id.stem)
+                guard let due = handover?.due, due <= source.now else { return }
+                try await CustomerHandover(id, source)?.advance()
+            }
+            backlogs[owner]?.known.remove(id)
+        }
+        backlogs[owner]?.workerCount -= 1
+        if backlogs[owner]?.workerCount == 0 { backlogs[owner] = nil }
     }
 
     /// Answers `pass` and `relay`.
@@ -70,9 +101,19 @@ package actor MoverService: MoverRole {
         async -> QueryReply
     {
         guard isOpen else { return .failure(.closed) }
-        guard await shard.replica.record(owner.moveID) != nil else { return .failure(.unavailable) }
-        // handover: pass and relay
-        return .failure(.unavailable)
+        guard let move: Move = await shard.replica.stored(owner.moveID.stem) else {
+            if case .relay = query { return .move(.answered(status: 404, body: [])) }
+            return .move(.refused(.noMove))
+        }
+        switch query {
+        case .pass(let request):
+            return await Passing(source: source(of: move), request: request, deadline: deadline)
+                .reply()
+        case .relay(let signature, let body):
+            let relay = Relay(source: source(of: move), move: move)
+            return .move(.answered(status: await relay.take(body, signature: signature), body: []))
+        case .resolve, .names: return .failure(.unavailable)
+        }
     }
 
     // MARK: Runs
@@ -131,9 +172,12 @@ package actor MoverService: MoverRole {
                 copy.flatMap { $0.number == run.number ? $0 : nil } ?? CopyRun(source, run)
             copy = present
             return try await present.step(run)
-        case .cutOver, .back:
-            // handover: HandoverRun
-            throw .silent
+        case .cutOver(let share):
+            return try await HandoverRun(source: source, move: move, goal: .cutOver, share: share)
+                .step()
+        case .back(let share):
+            return try await HandoverRun(source: source, move: move, goal: .back, share: share)
+                .step()
         }
     }
 

@@ -113,7 +113,9 @@ struct Relay {
             update.cancelsAtPeriodEnd = true
         }
         let input = BillingInput.command(.updateSubscription(subscription.id, update))
-        guard await BillingDesk(shard, of: source.owner).commit(input, of: subscription.customer) != nil
+        guard
+            await BillingDesk(shard, of: source.owner).commit(input, of: subscription.customer)
+                != nil
         else { throw .silent }
     }
 }

@@ -33,7 +33,8 @@ struct RelaySwitch {
             try await set(.registering(names))
             // Stripe shows a secret only once, so an endpoint from before a crash is of no use.
             for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
-            let write = endpoints.registering(names, origin: move.run.order.origin, version: version)
+            let write = endpoints.registering(
+                names, origin: move.run.order.origin, version: version)
             guard let made = try await send(write), let id = made.sourceID,
                 let secret = made["secret"].text
             else {
@@ -72,7 +73,9 @@ struct RelaySwitch {
         let (endpoints, owner) = (try await list(), source.owner)
         let here = await source.shard.replica.endpoints(of: owner.merchant, isLive: owner.isLive)
         let old = move.relay.names.map(\.old) ?? move.run.order.oldEndpoint
-        if let named = move.run.order.oldEndpoint, !endpoints.has(named) { throw .stop(.noOldEndpoint) }
+        if let named = move.run.order.oldEndpoint, !endpoints.has(named) {
+            throw .stop(.noOldEndpoint)
+        }
         let listeners = endpoints.listeners(besides: old, link: source.link)
         guard listeners.isEmpty else { throw try await stop(for: listeners) }
         switch endpoints.names(for: move.run.order, among: here, known: move.relay.names) {

@@ -41,6 +41,7 @@ struct SidesReader: Sendable {
         for name in read.methods.compactMap(\.sourceID) {
             side.cards[PaymentMethodID(stem: source.aliases.stem(for: name))] = name
         }
+        if read.isDeleted, !isDry, handover.state == .atSource { _ = try await copy.delete(id) }
         if !side.isDeleted, !isDry {
             // A mirror that could not be stored must not be billed by its older terms.
             let findings = try await copy.store(mirror, isForced: true).findings
@@ -73,7 +74,8 @@ struct SidesReader: Sendable {
         for invoice in page["data"].elements where invoice["status"] != "void" {
             let path = "/invoices/\(FormText.escaped(invoice.sourceID ?? ""))/lines"
             let lines = invoice["lines"]
-            one.lines += lines["has_more"] == false ? lines["data"].elements : try await calls.all(path)
+            one.lines +=
+                lines["has_more"] == false ? lines["data"].elements : try await calls.all(path)
         }
         return one
     }
@@ -101,7 +103,9 @@ struct SidesReader: Sendable {
         for id in listed + side.subscriptions.map(\.id) + handover.promises.map(\.subscription) {
             sides.here[id] = await replica.stored(id.stem)
         }
-        if case .on? = await source.move()?.relay { sides.isRelayOn = true } else {
+        if case .on? = await source.move()?.relay {
+            sides.isRelayOn = true
+        } else {
             sides.isRelayOn = false
         }
         return sides

@@ -148,13 +148,13 @@ actor Source: LoopActor {
 
     /// Stores findings that were made outside a run, each once.
     nonisolated func note(_ tally: Tally) async throws(SourceFault) {
-        for finding in tally.findings {
-            let stem = owner.stem(of: "\(finding.foreign) \(finding.stay.reason.rawValue)")
-            _ = try await commit {
-                await shard.replica.record(RecordID(.moveFinding, stem)) == nil
-                    ? [fact(of: finding, stem, run: nil)] : []
-            }
-        }
+        for finding in tally.findings { _ = try await commit { await facts(noting: finding) } }
+    }
+
+    nonisolated func facts(noting finding: Tally.Finding) async -> [ShardEvent] {
+        let stem = owner.stem(of: "\(finding.foreign) \(finding.stay.reason.rawValue)")
+        return await shard.replica.record(RecordID(.moveFinding, stem)) == nil
+            ? [fact(of: finding, stem, run: nil)] : []
     }
 
     nonisolated func fact(of finding: Tally.Finding, _ stem: IdentifierStem, run: Int?)

@@ -78,19 +78,6 @@ struct SourceCalls: Sendable {
         throw .stop(.callRefused)
     }
 
-    func write(_ method: String, _ path: String, _ form: Form, key: String?)
-        async throws(SourceFault) -> (status: Int, json: JSONValue)
-    {
-        let headers =
-            [Self.version, "Content-Type: application/x-www-form-urlencoded"]
-            + (key.map { ["Idempotency-Key: \($0)"] } ?? [])
-        return try Self.read(
-            await send(
-                WebCall(
-                    "move_write", method, path, headers: headers, body: [.text(FormText.text(form))]
-                )))
-    }
-
     private static func read(_ answer: WebAnswer) throws(SourceFault) -> (Int, JSONValue) {
         if answer.status == 401 || answer.status == 403 { throw .stop(.keyRefused) }
         guard let json = JSONValue(parsing: answer.body) else { throw .silent }

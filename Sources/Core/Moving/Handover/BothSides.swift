@@ -128,7 +128,7 @@ extension Subscription {
         let digest = writer.bytes.reduce(14_695_981_039_346_656_037 as UInt64) {
             ($0 ^ UInt64($1)) &* 1_099_511_628_211
         }
-        return digest.encoded
+        return (0..<8).map { UInt8(truncatingIfNeeded: digest >> ($0 * 8)) }
     }
 }
 

@@ -39,7 +39,9 @@ struct PromiseCheck {
         _ promise: Handover.Promise, _ here: Subscription, _ there: SourceSide.Subscription,
         _ period: Period, findings: inout [Tally.Finding]
     ) -> (Subscription, Handover.Promise?) {
-        func remark(_ reason: StayReason) { findings.append(.init(kind: .subscription, foreign: there.foreign, stay: Stay(reason))) }
+        func remark(_ reason: StayReason) {
+            findings.append(.init(kind: .subscription, foreign: there.foreign, stay: Stay(reason)))
+        }
         var (next, promise) = (here, promise)
         guard sides.marker.isOn(there.json) else {
             next = there.copy ?? here

@@ -32,7 +32,9 @@ public struct RelayedEvent: Sendable {
         return object["customer"].text ?? previous["customer"].text
     }
 
-    public var subscription: String? { object["object"] == "subscription" ? object["id"].text : nil }
+    public var subscription: String? {
+        object["object"] == "subscription" ? object["id"].text : nil
+    }
 
     /// Whether the gateway has made an object for a payment of its own, whose events it sends itself.
     public static func isOwn(_ object: JSONValue) -> Bool {

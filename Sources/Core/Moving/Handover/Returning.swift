@@ -48,11 +48,15 @@ public struct Returning {
         }
         let (other, source) = (theirs.billing, sides.source)
         let differences = [
-            ("invoices", !billing.invoices.isEmpty), ("invoice_items", !billing.pendingItems.isEmpty),
+            ("invoices", !billing.invoices.isEmpty),
+            ("invoice_items", !billing.pendingItems.isEmpty),
             ("payment_methods", sides.hasOtherCards),
             ("discount", lasting(billing.discount) != lasting(other.discount)),
             ("tax_exempt", billing.taxExemption != other.taxExemption),
-            ("currency", billing.balance != 0 && source.currency ?? billing.currency != billing.currency),
+            (
+                "currency",
+                billing.balance != 0 && source.currency ?? billing.currency != billing.currency
+            ),
         ]
         return differences.first { $0.1 }.map { Stay(.changedHere, $0.0) }
     }
@@ -70,7 +74,8 @@ public struct Returning {
         guard here.status.ended == nil else { return nil }
         let terms = here.terms(from: promise.until)
         let isSame = terms == promise.terms || terms == there.copy?.terms(from: promise.until)
-        return isSame && here.cancellation?.at ?? promise.until == promise.until ? nil : .changedHere
+        return isSame && here.cancellation?.at ?? promise.until == promise.until
+            ? nil : .changedHere
     }
 
     var step: HandoverStep {

@@ -7,11 +7,14 @@ public struct SourceEndpoints: Sendable {
     private let all: [JSONValue]
     private let owner: MerchantMode
 
-    public init(_ all: [JSONValue], of owner: MerchantMode) { (self.all, self.owner) = (all, owner) }
+    public init(_ all: [JSONValue], of owner: MerchantMode) {
+        (self.all, self.owner) = (all, owner)
+    }
 
     /// The endpoints that the gateway has registered.
     public var own: [String] { all.filter(Marker(owner).isOn).compactMap { $0["id"].text } }
 
+    public func has(_ id: String) -> Bool { self[id] != .null }
     public func isEnabled(_ id: String) -> Bool { self[id]["status"] == "enabled" }
 
     private subscript(id: String?) -> JSONValue {
@@ -63,7 +66,8 @@ public struct SourceEndpoints: Sendable {
             ("api_version", names.old == nil ? version : self[names.old]["api_version"].text),
             (Marker.parameter, Marker(owner).value),
         ]
-        return SourceWrite(.register, "\(names.here)", form + events.map { ("enabled_events[]", $0) })
+        return SourceWrite(
+            .register, "\(names.here)", form + events.map { ("enabled_events[]", $0) })
     }
 
     public static func setting(_ id: String, isEnabled: Bool) -> SourceWrite {

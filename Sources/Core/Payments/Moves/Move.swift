@@ -54,7 +54,7 @@ public struct Move: Hashable, Sendable {
         case otherEndpoint = "other_endpoint"
         case noOldEndpoint = "no_old_endpoint"
         case noEndpoint = "no_endpoint"
-        case cannotReturn = "cannot_return"
+        case endpointRefused = "endpoint_refused"
 
         public var text: String {
             switch self {
@@ -68,7 +68,8 @@ public struct Move: Hashable, Sendable {
                 "Another webhook endpoint at Stripe gets subscription events. Disable it there."
             case .noOldEndpoint: "Stripe has no such webhook endpoint."
             case .noEndpoint: "No enabled webhook endpoint here can take Stripe's events."
-            case .cannotReturn: "Some customers cannot go back to Stripe. See the findings."
+            case .endpointRefused:
+                "Stripe has refused a webhook endpoint. It allows 16, each at a public address."
             }
         }
     }

@@ -71,6 +71,8 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
     case pendingItem = "pending_item"
     case unansweredCall = "unanswered_call"
     case refusedByStripe = "refused_by_stripe"
+    case notCopied = "not_copied"
+    case listening
     // Of the check before the first charge.
     case resumedAtStripe = "resumed_at_stripe"
     case changedOnBothSides = "changed_on_both_sides"
@@ -98,6 +100,8 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
         case .pendingItem: "An invoice item is pending."
         case .unansweredCall: "Stripe has not answered a recent change. Try again in ten minutes."
         case .refusedByStripe: "Stripe has refused the change."
+        case .notCopied: "It has not been copied."
+        case .listening: "It gets subscription events, and would report false cancellations."
         case .resumedAtStripe: "Its end was undone at Stripe, which goes on billing it."
         case .changedOnBothSides: "It was changed here and at Stripe. The terms from here apply."
         case .billedLater: "Stripe has billed time after its end. Sunny bills from the end of that."

@@ -63,8 +63,12 @@ package struct UpdateCustomer: RecordCommand {
 /// A deletion drops the customer's details, which a legal hold preserves.
 package struct DeleteCustomer: RecordCommand {
     let id: CustomerID
+    /// Whether Stripe has deleted it already.
+    let isMirrored: Bool
 
-    package init(id: CustomerID) { self.id = id }
+    package init(id: CustomerID, isMirrored: Bool = false) {
+        (self.id, self.isMirrored) = (id, isMirrored)
+    }
 
     package func lanes(in context: CommandContext) async -> [Lane] {
         [.customer(id), .settings(context.merchant)]
@@ -74,7 +78,7 @@ package struct DeleteCustomer: RecordCommand {
     package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let deleted = try await EditRecord(edit: .deleteCustomer(id)).next(in: context).record
         let billing = await context.customer(id)?.details?.billing
-        if billing?.isAtSource == true { throw .object(.move(.billedAtStripe)) }
+        if billing?.isAtSource == true, !isMirrored { throw .object(.move(.billedAtStripe)) }
         if await context.replica.isHeld([id.stem], of: context.merchant) {
             throw .object(.privacy(.legalHold))
         }

@@ -1,4 +1,4 @@
-import Cluster
+package import Cluster
 package import Payments
 import Primitives
 import StateStore
@@ -61,7 +61,7 @@ extension ShardGateway {
 
 extension Replica where Machine == GatewayMachine {
     /// All that are not deleted, disabled ones too.
-    func endpoints(of merchant: MerchantID, isLive: Bool) async -> [WebhookEndpoint] {
+    package func endpoints(of merchant: MerchantID, isLive: Bool) async -> [WebhookEndpoint] {
         let query = AggregateQuery(
             group: group, kind: .endpoint, owner: objectOwner(merchant, isLive: isLive),
             limit: WebhookEndpoint.countMax)

@@ -221,7 +221,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         case again(mayBeDone: Bool)
     }
 
-    func routeToLeader(_ request: MerchantRequest) async -> CommandReply {
+    package func routeToLeader(_ request: MerchantRequest) async -> CommandReply {
         defer { request.command.newMethod?.verificationCode?.wipe() }
         var (shard, isRepeated) = (self, false)
         while loop.now < request.deadline {

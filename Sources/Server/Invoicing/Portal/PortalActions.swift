@@ -204,7 +204,7 @@ extension CommandContext {
     fileprivate func access(_ id: PortalSessionID) async throws(Refusal) -> PortalAccess {
         guard let session: PortalSession = await portalRecord(id.stem),
             let configuration: PortalConfiguration = await portalRecord(session.configuration.stem),
-            await portalCustomer(session.terms.customer) != nil,
+            await portalCustomer(session.terms.customer)?.1.billing.isAtSource == false,
             await replica.account(merchant)?.closed == nil,
             let access = PortalAccess(
                 session, configuration, at: shard.clock.now(isLive: owner.isLive))
