@@ -477,7 +477,8 @@ groups:
           summary: "Renewals are late. Run sunny links check."
           description: >-
             Renewals or their payments are over ten minutes late. Run `sunny links check`, and see
-            whether the shard is overloaded.
+            whether the shard is overloaded. A subscription that has moved from Stripe renews only
+            once the merchant's key can read its end there.
           runbook: docs/reference/alerts.md#sunnyrenewalsoverdue
       - alert: SunnySanctionsHit
         expr: sunny_sanctions_hits > 0

@@ -37,7 +37,9 @@ class Move:
         self.demo, self.hooks, self.link = demo, hooks, demo.processor("stripe")
         name, self.merchant = secrets.token_hex(4), Merchant(demo)
         key, accounts = f"sk_test_{name}", self.link.accounts
-        self.link.set_accounts([*accounts, accounts[0] | {"name": name, "api_key": key, "notice_urls": []}])
+        self.link.set_accounts(
+            [*accounts, accounts[0] | {"name": name, "api_key": key, "notice_urls": []}]
+        )
         file = demo.folder.parent / "stripe.env"
         file.write_text(f"api_key={key}")
         owner = ["--merchant", self.merchant.id, "--file", file]
@@ -151,13 +153,14 @@ def test_each_period_is_billed_once_and_the_shop_hears_only_true_ends(move: Move
     move.advance(days=32)
     eventually(lambda: (move.periods(plain), move.periods(trial)) == ((1, 2), (1, 2)), within=40)
     assert (move.periods(ended), move.periods(resumed)) == ((1, 0), (3, 0))
-    first = lambda: move.shop.all("invoices", subscription=plain["id"])[-1]  # noqa: E731
-    eventually(lambda: first()["amount_paid"] == 800)
+    eventually(
+        lambda: move.shop.all("invoices", subscription=plain["id"])[-1]["amount_paid"] == 800
+    )
     move.link.await_notices()
     eventually(lambda: move.deleted() == sorted([ended["id"], ending["id"]]))
     assert move.there(plain)["status"] == "canceled" and move.here(plain)["status"] == "active"
     # Sunny's payments through the same account are told once, by Sunny.
-    paid = move.heard("payment_intent.succeeded")
+    paid = move.heard("payment_intent.succeeded") + move.heard("charge.succeeded")
     assert paid and not any("sunny_reference" in one["metadata"] for one in paid)
 
     move.run("back")

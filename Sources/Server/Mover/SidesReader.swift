@@ -24,7 +24,7 @@ struct SidesReader: Sendable {
         guard let handover: Handover = await replica.stored(id.stem) else { throw .silent }
         var read = try await copy.read(
             foreign, withTransactions: mayMark || handover.due != nil)
-        // These are in no list once they have ended on both sides, or Stripe has deleted the customer.
+        // No list has these once they have ended on both sides, or their customer is deleted.
         for promise in handover.promises {
             guard let name = await source.aliases.foreign(of: promise.subscription.stem),
                 !read.subscriptions.contains(where: { $0.sourceID == name }),

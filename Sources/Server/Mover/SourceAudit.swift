@@ -1,3 +1,4 @@
+import Cluster
 import Connectors
 import Environment
 import Gateway

@@ -76,7 +76,7 @@ struct PromiseCheck {
         return (next, nil)
     }
 
-    /// Copies terms that have changed only at Stripe. False if Stripe has changes that do not count.
+    /// Copies terms that have changed only at Stripe. False if it has to ignore some.
     private func takeTerms(
         of there: SourceSide.Subscription, into here: inout Subscription,
         _ promise: inout Handover.Promise
@@ -97,8 +97,8 @@ struct PromiseCheck {
         return true
     }
 
-    /// The end of the subscription's time that these lines bill from a time on; nil for none. A line
-    /// that begins earlier belongs to terms that were replaced, and an item's period is only a note.
+    /// The end of the time that these lines bill from a time on; nil for none. An earlier line
+    /// belongs to terms that were replaced, and an invoice item's period is only a note.
     private static func billedEnd(of lines: [JSONValue], after time: Timestamp) -> Timestamp? {
         lines.compactMap { line -> Timestamp? in
             guard line["parent"]["invoice_item_details"] == .null,

@@ -36,7 +36,7 @@ public struct RelayedEvent: Sendable {
         object["object"] == "subscription" ? object["id"].text : nil
     }
 
-    /// Whether the gateway has made an object for a payment of its own, whose events it sends itself.
+    /// Whether the gateway has made an object for its own payment, whose events it sends itself.
     public static func isOwn(_ object: JSONValue) -> Bool {
         ["sunny_reference", "sunny_merchant"].contains { object["metadata"][$0] != .null }
     }
@@ -53,7 +53,7 @@ public struct RelayedEvent: Sendable {
     public var isEcho: Bool { previous["metadata"].members.contains { $0.name == Marker.key } }
 
     /// The time of a cancellation that the payer or the merchant has asked for, and that the marker
-    /// hides. The gateway sets marker and cancellation together, so one without the other is theirs.
+    /// hides. The gateway sets marker and cancellation together, so one alone is theirs.
     public var hiddenCancellation: Timestamp? {
         guard type == "customer.subscription.updated", marker.ends(object) else { return nil }
         if isEcho, let planned = Timestamp(source: previous["cancel_at"].integer) { return planned }
