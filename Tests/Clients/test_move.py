@@ -201,6 +201,51 @@ def test_a_dry_run_foretells_the_copy_and_a_second_copy_takes_only_changes(shop:
 
 
 @pytest.mark.long
+def test_a_second_copy_follows_deletions_cards_balances_and_lookup_keys(shop: Shop) -> None:
+    there, here = shop.there, shop.here
+    ada, bob, gone = (there.subscribe() for _ in range(3))
+    old, new = there.price, there.new_price(900)
+    there.post(f"prices/{old}", lookup_key="tea")
+    there.post("coupons", id="SPRING", percent_off=5, duration="once")
+    credit = {"amount": -700, "currency": "usd"}
+    there.post(f"customers/{ada['customer']}/balance_transactions", **credit)
+    [card] = there.all(f"customers/{ada['customer']}/payment_methods")
+    shop.move("in")
+
+    there.post(f"prices/{new}", lookup_key="tea", transfer_lookup_key=True)
+    there.call("DELETE", "coupons/SPRING")
+    there.call("DELETE", f"customers/{gone['customer']}")
+    there.call("DELETE", f"subscriptions/{bob['id']}")
+    there.post(f"payment_methods/{card['id']}/detach")
+    there.post(f"customers/{ada['customer']}/balance_transactions", **credit)
+    shop.move("in")
+    assert [it["id"] for it in here.all("prices", lookup_keys=["tea"])] == [new]
+    assert here.all("coupons") == here.all(f"customers/{ada['customer']}/payment_methods") == []
+    balances = {it["id"]: it["balance"] for it in here.all("customers")}
+    assert balances == {ada["customer"]: -1400, bob["customer"]: 0}
+    assert [it["id"] for it in here.all("subscriptions")] == [ada["id"]]
+    assert not any(it["new"] or it["changed"] for it in shop.move("in").values())
+    assert here.all("events") == []
+
+
+@pytest.mark.long
+def test_a_mandate_comes_without_its_iban_and_keeps_its_customer_at_stripe(shop: Shop) -> None:
+    customer = shop.there.new_customer(None)["id"]
+    setup = shop.there.add_debit(customer)
+    shop.move("in")
+    assert shop.findings() == {setup["mandate"]: "needs_account_number"}
+    mandates = [it.get(f"mandates/{setup['mandate']}") for it in (shop.there, shop.here)]
+    assert len({it["payment_method_details"]["sepa_debit"]["reference"] for it in mandates}) == 1
+    assert mandates[1]["payment_method"] == setup["payment_method"]
+    terms = {"amount": 900, "currency": "eur", "payment_method_types": ["sepa_debit"]}
+    payer = {"customer": customer, "payment_method": setup["payment_method"]}
+    refused = shop.here.send("POST", "payment_intents", confirm=True, **terms, **payer)
+    assert refused.status == 400 and "needs the IBAN" in refused.error["message"]
+    shop.move("cut-over", "--yes")
+    assert shop.findings() == {customer: "needs_account_number"}
+
+
+@pytest.mark.long
 def test_an_id_that_the_merchant_has_already_is_not_overwritten(shop: Shop) -> None:
     shop.here.post("products", id="tea", name="Ours")
     shop.there.post("products", id="tea", name="Theirs")

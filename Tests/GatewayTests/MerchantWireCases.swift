@@ -12,7 +12,7 @@ enum CommandCase: CaseIterable {
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
     case returnFromProcessor, lists, catalog, oauth, spend, device, storedCard, billing, terms
-    case portal, addSource
+    case portal, addSource, move
 
     init(_ command: MerchantCommand) {
         self =
@@ -57,6 +57,7 @@ enum CommandCase: CaseIterable {
             case .billing: .billing
             case .terms: .terms
             case .portal: .portal
+            case .move: .move
             case .oauth: .oauth
             case .spend: .spend
             case .device: .device
@@ -100,7 +101,7 @@ enum QueryCase: CaseIterable {
     case key, account, record, objects, charges, refunds, customerPayments, event, events, search
     case lists
     case disputes, fraudWarnings, money, checkout, console, reviews, offer, catalog, methods,
-        offline, billing
+        offline, billing, move
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -131,6 +132,7 @@ enum QueryCase: CaseIterable {
         case .offline: self = .offline
         case .catalog: self = .catalog
         case .billing: self = .billing
+        case .move: self = .move
         case .lists: self = .lists
         case .payments(let page):
             self =
@@ -147,7 +149,7 @@ enum ReplyCase: CaseIterable {
     case payment, declined, incrementDeclined, refund, paymentMethod, refused, failure
     case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure, report
     case record, key, object, objects, parts, noSuchObject, events, transactions, contents
-    case checkout, offer, methods, offline, refusedQuery
+    case checkout, offer, methods, offline, refusedQuery, move
 
     init(_ answer: MerchantAnswer) {
         switch answer {
@@ -185,6 +187,7 @@ enum ReplyCase: CaseIterable {
                 case .offer: .offer
                 case .methods: .methods
                 case .offline: .offline
+                case .move: .move
                 }
         }
     }

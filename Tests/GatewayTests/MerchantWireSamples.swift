@@ -96,7 +96,7 @@ enum WireSamples {
             ),
             ("cancelRefund", .cancelRefund(payment, number: 61)),
         ] + objectCommands + moneyCommands + checkoutCommands + consoleCommands + radarCommands
-        + catalogCommands + oauthCommands + deviceCommands + billingCommands
+        + catalogCommands + oauthCommands + deviceCommands + billingCommands + moveCommands
 
     static let queries: [(name: String, query: MerchantQuery)] =
         [
@@ -122,7 +122,7 @@ enum WireSamples {
             ),
         ] + objectQueries + moneyQueries + checkoutQueries + consoleQueries + radarQueries
         + [("offer", .offer), ("methods", .methods), ("offline", .offline)]
-        + catalogQueries + oauthQueries + deviceQueries + billingQueries
+        + catalogQueries + oauthQueries + deviceQueries + billingQueries + moveQueries
 
     static let asks: [(name: String, ask: MerchantAsk)] =
         commands.map { ($0.name, .command(request($0.command))) }
@@ -240,7 +240,7 @@ extension WireSamples {
             ("methods", QueryReply.methods(MethodOffer(enabled: [.card, .pix]))),
             ("offline", QueryReply.offline(OfflineStanding(OfflineTerms(isEnabled: true)))),
         ]
-        + catalogReplies + oauthReplies + deviceReplies + billingReplies
+        + catalogReplies + oauthReplies + deviceReplies + billingReplies + moveReplies
 
     static let answers: [(name: String, answer: MerchantAnswer)] =
         commandReplies.map { ($0.name, .command($0.reply)) }

@@ -116,6 +116,7 @@ import Testing
         case (.offline(let left), .offline(let right)): left == right
         case (.report(let left), .report(let right)): left == right
         case (.refused(let left), .refused(let right)): left == right
+        case (.move(let left), .move(let right)): "\(left)" == "\(right)"
         default:
             false
         }
