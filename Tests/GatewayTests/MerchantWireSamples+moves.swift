@@ -29,7 +29,8 @@ enum MoveSamples {
         var move = Move(
             stem: owner.moveID.stem, owner: owner, created: now, link: "stripe", run: run)
         move.relay = .on(
-            .init(old: "we_1", here: EndpointID(stem: stem)), .init(id: "we_2", secret: "whsec_2"))
+            .init(old: "we_1", here: EndpointID(stem: stem), events: ["*"]),
+            .init(id: "we_2", secret: "whsec_2"))
         move.finished = [.init(kind: .copy, at: now, report: run.report)]
         return move
     }()

@@ -20,7 +20,7 @@ struct CustomerCopy: Sendable {
     private var owner: MerchantMode { source.owner }
 
     /// The members that a list of customers has to expand.
-    static let expansions = ["subscriptions", "tax_ids"]
+    static let expansions = ["subscriptions", "tax_ids", "invoice_credit_balance"]
     /// Far below the size of a frame between nodes.
     private static let entryByteCountMax = 1 << 20
 
@@ -101,9 +101,7 @@ struct CustomerCopy: Sendable {
         }
         read.methods = try await calls.all(path + "/payment_methods")
         for method in read.methods where method["type"] == "sepa_debit" {
-            guard let name = method.sourceID,
-                await source.aliases.alias(owner.stem(ofImported: name))?.parts.isEmpty ?? true
-            else { continue }
+            guard let name = method.sourceID else { continue }
             read.mandates[name] = try await mandate(of: name, customer: foreign)
         }
         let handover: Handover? = await replica.stored(owner.stem(ofImported: foreign))
@@ -143,8 +141,11 @@ struct CustomerCopy: Sendable {
         -> JSONValue?
     {
         let calls = source.calls
-        var name = try await calls.all("/setup_intents", [("payment_method", method)])
-            .compactMap { $0["mandate"].sourceID }.first
+        var name = await source.aliases.alias(owner.stem(ofImported: method))?.parts.first?.foreign
+        if name == nil {
+            name = try await calls.all("/setup_intents", [("payment_method", method)])
+                .compactMap { $0["mandate"].sourceID }.first
+        }
         if name == nil {
             let page = try await calls.get("/charges", [("customer", customer), ("limit", "100")])
             name =

@@ -31,6 +31,7 @@ struct CustomerMirror: Sendable {
     /// Why the customer cannot be cut over, as far as its copy shows.
     private(set) var obstacle: Stay?
 
+    private var filedSources: Set<PaymentMethodID> = []
     private let source: Source
     private let catalog: CatalogCopy
     private let reader: CustomerReader
@@ -66,6 +67,15 @@ struct CustomerMirror: Sendable {
             .reversed()
         let chosen = json["invoice_settings"]["default_payment_method"].sourceID
         let fallback = chosen ?? json["default_source"].sourceID
+        // Stripe lists no legacy source among the methods, and a card file may have brought it.
+        for name in ([json] + read.subscriptions).compactMap({ $0["default_source"].sourceID }) {
+            if name.hasPrefix("src_"), let filed = await source.aliases.method(name),
+                filed.customer == id
+            {
+                filedSources.insert(filed.id)
+            }
+        }
+        if read.hasFurtherBalances { obstacle = Stay(.unsupported, "invoice_credit_balance") }
         details.defaultMethod = fallback.flatMap(copy)
         if chosen == nil { details.billing.chosenSource = details.defaultMethod }
         for subscription in read.subscriptions.reversed() {
@@ -80,7 +90,7 @@ struct CustomerMirror: Sendable {
     /// Nil for a method that stays.
     private func copy(ofMethod foreign: String) -> PaymentMethodID? {
         let id = PaymentMethodID(stem: owner.stem(ofImported: foreign))
-        return methods.contains { $0.id == id } ? id : nil
+        return filedSources.contains(id) || methods.contains { $0.id == id } ? id : nil
     }
 
     private mutating func add(method json: JSONValue, _ mandates: [String: JSONValue]) async {
@@ -100,7 +110,7 @@ struct CustomerMirror: Sendable {
                 }
             } else if await source.aliases.alias(stem) != nil {
                 throw Stay(.deletedHere)
-            } else if method.instrument.kind == .sepaDebit, method.mandate == nil {
+            } else if method.instrument.kind == .sepaDebit, !method.hasActiveMandate {
                 throw Stay(.unsupportedMethod, "mandate")
             }
             if let name = method.reference?.name, stored?.reference == nil,
@@ -114,9 +124,10 @@ struct CustomerMirror: Sendable {
             if method.mandate != nil, let mandate = mandates[foreign]?.sourceID {
                 parts = [.init(native: stem.text(prefix: "mandate_"), foreign: mandate)]
             }
-            await name(foreign, adding: parts)
+            let isNamed = await source.aliases.alias(stem)?.parts.isEmpty == false
+            await name(foreign, adding: isNamed ? [] : parts)
             methods.append(method)
-            if (stored ?? method).lacksAccountNumber {
+            if (stored ?? method).lacksAccountNumber, method.hasActiveMandate {
                 obstacle = obstacle ?? Stay(.needsAccountNumber, foreign)
                 stays.stay(.mandate, parts.first?.foreign ?? foreign, Stay(.needsAccountNumber))
             } else if stored?.mandate != nil {

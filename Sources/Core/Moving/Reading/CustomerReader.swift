@@ -11,7 +11,7 @@ public struct SourceCustomer: Sendable {
     /// Those that have not ended, at Stripe or in their copy here. Markers are not hidden.
     public var subscriptions: [JSONValue] = []
     public var methods: [JSONValue] = []
-    /// By the ids of the SEPA methods that are new here.
+    /// By the ids of the SEPA methods.
     public var mandates: [String: JSONValue] = [:]
     /// The sum of the gateway's own balance transactions; nil where they were not read.
     public var ownSum: Int64?
@@ -22,6 +22,13 @@ public struct SourceCustomer: Sendable {
 
     public var isDeleted: Bool { customer["deleted"] == true }
     public var balance: Int64 { customer["balance"].integer ?? 0 }
+
+    /// A customer here has one balance.
+    public var hasFurtherBalances: Bool {
+        customer["invoice_credit_balance"].members.contains {
+            $0.name != customer["currency"].text && $0.value != 0
+        }
+    }
 }
 
 /// Makes the records of one of Stripe's customers. Each is a first version.
@@ -118,7 +125,7 @@ public struct CustomerReader: Sendable {
             created: try fields.time("created"), instrument: instrument, sealedCard: [],
             billing: fields["billing_details"].contact, metadata: try fields.metadata(),
             owner: .customer(customer))
-        if mandate["status"] == "active", mandate["type"] == "multi_use" {
+        if mandate["type"] == "multi_use" {
             let acceptance = SourceFields(mandate["customer_acceptance"])
             let details = SourceFields(mandate["payment_method_details"]["sepa_debit"])
             method.mandate = MandateState(
@@ -126,7 +133,8 @@ public struct CustomerReader: Sendable {
                     reference: try details.require("reference", \.text),
                     accepted: try acceptance.time("accepted_at"),
                     ipAddress: acceptance["online"].text("ip_address"),
-                    userAgent: acceptance["online"].text("user_agent"), isMultiUse: true))
+                    userAgent: acceptance["online"].text("user_agent"), isMultiUse: true),
+                hasEnded: mandate["status"] != "active")
         }
         try MerchantRecord.method(method).requireNoCardNumber()
         return method

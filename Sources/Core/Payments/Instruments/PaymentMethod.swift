@@ -234,6 +234,9 @@ public struct PaymentMethod: Hashable, Sendable {
             let joined = (keeps ? try? copy.adding(own, sealedCard: sealedCard) : nil) ?? copy
             (next.instrument, next.sealedCard) = (joined.instrument, joined.sealedCard)
         }
+        if let own = mandate, copy.mandate?.hasEnded == true {
+            next.mandate = MandateState(own.mandate, amount: own.amount, hasEnded: true)
+        }
         guard next != self else { return nil }
         next.version += 1
         return next
