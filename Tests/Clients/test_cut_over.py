@@ -212,8 +212,11 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
     move.link.control("disconnect after all count 1")
     lost = move.shop.send("POST", f"subscriptions/{stays['id']}", description="lost")
     assert lost.status >= 500
-    move.run("cut_over", share={"customers": [stays["customer"]]})
-    assert move.findings() == {stays["customer"]: "unanswered_call"}
+    # And the shop may repeat a creation.
+    move.shop.post(f"customers/{new['customer']}/balance_transactions", amount=-1, currency="usd")
+    customers = [stays["customer"], new["customer"]]
+    move.run("cut_over", share={"customers": customers})
+    assert move.findings() == dict.fromkeys(customers, "unanswered_call")
 
 
 def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:

@@ -17,6 +17,11 @@ struct Passing {
 
     private var replica: Replica<GatewayMachine> { source.shard.replica }
 
+    /// A request that adds to one of these would act twice if it were repeated here.
+    private static let collections = [
+        "/balance_transactions", "/invoiceitems", "/invoices", "/subscriptions",
+    ]
+
     func reply() async -> QueryReply {
         do {
             guard let id = request.customer else { return .move(try await send()) }
@@ -47,8 +52,12 @@ struct Passing {
         var earlier: Timestamp?
         try await source.change(id) { (earlier, $0.unansweredCall) = ($0.unansweredCall, now) }
         let reply = try await send()
-        // These two may come while the change is still being made.
-        if case .answered(let status, _) = reply, status < 500, status != 409 {
+        // These two statuses may come while the change is still being made. A creation's answer
+        // may be lost on its way to the shop, whose retry has to meet its key at Stripe.
+        let isCreation = Self.collections.contains { request.target.hasSuffix($0) }
+        if case .answered(let status, _) = reply, status < 500, status != 409,
+            status != 200 || !isCreation
+        {
             _ = try? await source.change(id) { $0.unansweredCall = earlier }
         }
         // The change's event repeats this.

@@ -37,7 +37,7 @@ public struct Handover: Hashable, Sendable {
     public var state = State.atSource
     /// Stripe's balance without the gateway's own transactions there, as far as it is booked here.
     public var copiedBalance: Int64 = 0
-    /// The time of a change that was passed on to Stripe, until its answer.
+    /// The time of a change that was passed on to Stripe, and may still act or be repeated.
     public var unansweredCall: Timestamp?
     /// A part of the idempotency keys of its writes at Stripe.
     public var attempt = 0

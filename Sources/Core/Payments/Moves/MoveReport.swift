@@ -98,7 +98,7 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
         case .renewsSoon: "A subscription renews within two hours."
         case .openInvoice: "An invoice is open, or a draft."
         case .pendingItem: "An invoice item is pending."
-        case .unansweredCall: "Stripe has not answered a recent change. Try again in ten minutes."
+        case .unansweredCall: "A recent request may still act at Stripe. Try again in ten minutes."
         case .refusedByStripe: "Stripe has refused the change."
         case .notCopied: "It has not been copied."
         case .listening: "It gets subscription events, and would report false cancellations."
