@@ -109,6 +109,12 @@ import WebWire
         #expect(throws: stay) { try subscription(member) }
     }
 
+    @Test("a subscription that has ended is copied whatever it used")
+    func ended() throws {
+        let one = try subscription(#""status": "canceled", "ended_at": 300, "schedule": "s_1""#)
+        #expect(one.status.ended?.seconds == 300)
+    }
+
     @Test("a card keeps the number that a file has brought, until Stripe has another")
     func adoption() throws {
         func card(_ more: String = "") throws -> PaymentMethod {

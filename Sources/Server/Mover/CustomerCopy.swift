@@ -36,8 +36,21 @@ struct CustomerCopy: Sendable {
         return try await source.holding(id) { () throws(SourceFault) in
             let read = try await read(foreign, listed: await source.wasHeld(id) ? nil : listed)
             if read.isDeleted { return try await delete(id) }
-            return try await store(mirror(of: read))
+            return await isOwn(read) ? Tally() : try await store(mirror(of: read))
         }
+    }
+
+    /// Whether the gateway has made the customer at Stripe, to save a card or to check the link.
+    private func isOwn(_ read: SourceCustomer) async -> Bool {
+        guard read.subscriptions.isEmpty, read.balance == 0 else { return false }
+        for method in read.methods {
+            guard let name = StoredCardName(customer: read.foreign, method: method.sourceID ?? ""),
+                await replica.storedCards(named: name).contains(where: {
+                    $0.owner == owner && $0.reference.origin == .saved
+                })
+            else { return false }
+        }
+        return !read.methods.isEmpty || RelayedEvent.isOwn(read.customer)
     }
 
     /// Copies a subscription of the list of ended ones, whose customer is copied.

@@ -152,7 +152,8 @@ public struct CustomerReader: Sendable {
         _ json: JSONValue, origin: String, prices: [String: Price], number: (String) -> Int
     ) throws(Stay) -> Subscription {
         let fields = SourceFields(json)
-        try Self.refuseUnsupported(fields)
+        // One that has ended is never billed, and its earlier mirror has to end too.
+        if !fields.has("ended_at") { try Self.refuseUnsupported(fields) }
         let items = json["items"]["data"].elements.map(SourceFields.init)
         guard let first = items.first else { throw Stay(.unreadable, "items") }
         guard items.count <= Subscription.itemCountMax else { throw Stay(.tooLarge, "items") }
