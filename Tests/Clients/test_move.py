@@ -101,7 +101,7 @@ _numbers = itertools.count()
 
 
 class Shop(Merchant):
-    """A merchant with an account of its own at the simulated Stripe, and an endpoint on each side."""
+    """A merchant with an account of its own at the simulated Stripe, and an endpoint here."""
 
     def __init__(self, demo: ProcessorDemo, hooks: HookServer):
         super().__init__(demo)

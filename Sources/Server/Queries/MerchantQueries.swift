@@ -51,6 +51,8 @@ extension Replica where Machine == GatewayMachine {
         case .checkout(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .catalog(let page): return await answer(page, of: MerchantMode(asker), scan)
         case .billing(let query): return await answer(query, of: MerchantMode(asker), scan)
+        case .move(let query):
+            return await AliasQueries(replica: self, owner: MerchantMode(asker)).answer(query)
         case .lists(let page):
             return await scan.gateway?.lists.answer(page, of: MerchantMode(asker))
                 ?? .failure(.unavailable)

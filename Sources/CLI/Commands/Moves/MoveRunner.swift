@@ -40,7 +40,7 @@ struct MoveRunner {
             case "other_endpoint", "no_old_endpoint":
                 "name the shop's endpoint at Stripe with --old-endpoint we_…"
             case "no_endpoint":
-                "create the shop's endpoint here with the same URL, or name it with --endpoint we_…"
+                "create the shop's endpoint here with the old URL, or name it with --endpoint"
             default: "the same command resumes it"
             }
         throw CommandFailure(.failed, "the run has stopped: \(reason)", remedy: remedy)
