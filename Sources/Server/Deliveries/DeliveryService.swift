@@ -241,10 +241,10 @@ package actor DeliveryService: DeliveryRole {
 
     package func relay(_ body: [UInt8], to endpoint: WebhookEndpoint) async -> Bool {
         let headers = Self.headers(for: body, nil, endpoint, shard.clock.nextStamp())
-        let answer = await parts.sender.post(
+        let reply = await parts.sender.post(
             WebhookPost(url: endpoint.url, headers: headers, body: body))
-        shard.metrics.webhookAnswered(answer)
-        return answer.isSuccess
+        shard.metrics.webhookAnswered(reply)
+        return reply.isSuccess
     }
 
     /// Events that endpoints wait for. Unread ones count, wanted or not.
