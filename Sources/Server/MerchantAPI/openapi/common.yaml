@@ -40,7 +40,7 @@ x-tagGroups:
     tags: [Reviews, Rules, Value lists, Early fraud warnings]
   - name: Account
     tags: [Accounts, Events, Webhook endpoints, Publishable keys, Method configurations,
-      Offline settings, Devices, Redaction jobs, Privacy exports]
+      Offline settings, Devices, Redaction jobs, Privacy exports, Moves]
   - name: Compatibility
     tags: [Legacy routes]
 
