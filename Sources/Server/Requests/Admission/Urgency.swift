@@ -20,10 +20,11 @@ package enum Urgency: Int, CaseIterable, Sendable {
 
     package init(_ query: MerchantQuery) {
         switch query {
-        case .payments, .objects, .parts, .events, .search, .lists, .catalog, .billing(.list):
+        case .payments, .objects, .parts, .events, .search, .lists, .catalog, .billing(.list),
+            .move(.findings):
             self = .list
         case .payment, .paymentMethod, .key, .account, .record, .event, .console, .money, .checkout,
-            .offer, .methods, .offline, .billing:
+            .offer, .methods, .offline, .billing, .move:
             self = .payment
         }
     }
