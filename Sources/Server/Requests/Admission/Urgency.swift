@@ -20,8 +20,7 @@ package enum Urgency: Int, CaseIterable, Sendable {
 
     package init(_ query: MerchantQuery) {
         switch query {
-        case .payments, .objects, .parts, .events, .search, .lists, .catalog, .billing(.list),
-            .move(.findings):
+        case .payments, .objects, .parts, .events, .search, .lists, .catalog, .billing(.list):
             self = .list
         case .payment, .paymentMethod, .key, .account, .record, .event, .console, .money, .checkout,
             .offer, .methods, .offline, .billing, .move:
