@@ -116,6 +116,13 @@ extension ReadRow {
         #expect(rows.map(\.summary) == ["2 \(code)", "c m \(visa) 9/2031"])
     }
 
+    @Test("a network's id may look like a card of 15 digits, and like no longer one")
+    func networkIDs() throws {
+        let lines = ["378282246310005", "5555555555554444"].map { "c,\(visa),0931,\($0)\n" }
+        let rows = try read(("customer,number,expiry,network_id\n" + lines.joined()).utf8)
+        #expect(rows.map(\.summary) == ["c - \(visa) 9/2031", "3 network_id_holds_number"])
+    }
+
     @Test("live mode refuses test cards, and long numbers that a spreadsheet has ended with zeros")
     func liveMode() throws {
         let rounded = try #require(

@@ -186,12 +186,17 @@ def test_an_export_refuses_a_key_that_would_not_protect_it(importer: Importer) -
     demo, gpg, file = importer.demo, importer.gpg, importer.folder / "key.asc"
     place = ["--merchant", importer.shop.id]
     (fingerprint, good), past = gpg.new_key(), "--faked-system-time=20200101T000000"
+    # A valid key whose only subkey has expired.
+    old = gpg.new_key("ed25519", "sign", past)[0]
+    later = "--faked-system-time=20200102T000000"
+    gpg.run(later, "--passphrase=", "--quick-set-expire", old, "never")
+    gpg.run(later, "--passphrase=", "--quick-add-key", old, "cv25519", "encr", "1d")
     operate(demo, "cards", "approve", "--fingerprint", fingerprint, *place)
     operate(demo, "cluster", "flags", "set", "card_export", "on")
     try:
         for complaint, key in [
             ("fewer than 2048 bits", gpg.new_key("rsa1024", "encr")[1]),
-            ("that can encrypt", gpg.new_key("ed25519", "sign")[1]),
+            ("that can encrypt", gpg.run("--export", old)),
             ("expired", gpg.new_key("future-default", "default", past)[1]),
             ("exactly one key", good + gpg.new_key()[1]),
             ("a secret key", gpg.run("--passphrase=", "--export-secret-keys", fingerprint)),

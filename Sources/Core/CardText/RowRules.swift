@@ -144,8 +144,11 @@ struct RowRules {
         try Self.checkTexts(cells) { number.isWritten(in: $0) }
         let first = try cells.code(.networkID)?.split { " ,;|[]\"'".contains($0) }.first
         if let first {
-            // It looks like a card number itself, so only the row's own is looked for.
-            guard !number.isWritten(in: first) else { throw RowFault(.networkID, .holdsNumber) }
+            // The schemes' ids have up to 15 digits, and may then pass for a card number.
+            let other = first.utf8.count > 15 ? try? CardNumber(first.utf8) : nil
+            guard !number.isWritten(in: first), other?.brand ?? .unknown == .unknown else {
+                throw RowFault(.networkID, .holdsNumber)
+            }
             guard Self.isPrintable(first.utf8, countMax: Self.networkIDCountMax) else {
                 throw RowFault(.networkID, .malformed)
             }
