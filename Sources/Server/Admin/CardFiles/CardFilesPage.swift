@@ -5,7 +5,6 @@ import Node
 import Payments
 import Primitives
 import Settings
-import Topology
 
 /// `/admin/card-files?merchant=…&mode=…`: a merchant's import key, and its newest approval.
 package struct CardFilesPage: Codable, Sendable {
@@ -52,7 +51,7 @@ package struct CardFilesPage: Codable, Sendable {
                 mandates: $0.result?.mandates, leftOut: $0.result?.leftOut,
                 digests: $0.result?.digests.map(Hexadecimal.text))
         }
-        isExportOn = node.cluster.topology.isOn(.cardExport)
+        isExportOn = await node.cardFiles.isExportOn
     }
 
     /// Nil when the merchant's shard does not answer.

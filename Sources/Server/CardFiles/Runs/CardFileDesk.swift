@@ -64,6 +64,7 @@ package actor CardFileDesk: LoopActor {
     // MARK: The book
 
     private var now: Timestamp { cluster.time.timestamp }
+    package var isExportOn: Bool { cluster.topology.isOn(.cardExport) }
 
     /// Without the secret key.
     package func side(of owner: MerchantMode) async throws(RunFault) -> CardFileBook.Side {
@@ -152,7 +153,7 @@ package actor CardFileDesk: LoopActor {
         _ owner: MerchantMode, to publicKey: [UInt8], by name: String
     ) async throws(RunFault) -> RunTicket {
         try await begin(owner, by: name) { run, parts throws(RunFault) in
-            guard cluster.topology.isOn(.cardExport) else {
+            guard isExportOn else {
                 throw RunFault(CardFileRefusal.exportIsOff)
             }
             guard let number = try await side(of: owner).approval?.number else {
