@@ -160,7 +160,8 @@ private struct CardFileRun {
             try await cards.importing(file, at: $0)
         }
         cards.killCount = 3
-        orders.rotateKey()
+        // A simulated copy begins with the first keyring.
+        if gateway.archive == nil { orders.rotateKey() }
         orders.split(at: gateway.merchant.stem.slot)
         try world.run(for: .milliseconds(Int64.random(in: 0...1500, using: &world.random)))
         let rival = cards.begin(work)
