@@ -73,7 +73,7 @@ actor CopyRun: LoopActor {
         guard answer.status == 200, let id = JSONValue(parsing: answer.body)?.sourceID else {
             return
         }
-        _ = try await source.commit { [source] in
+        _ = try await source.commit {
             (try? await source.aliases.fact(naming: id, at: source.now)).map { [$0] } ?? []
         }
     }
@@ -110,16 +110,26 @@ actor CopyRun: LoopActor {
         return catalog.isDry && listed[source.owner.stem(ofImported: foreign)] ?? listed.isEmpty
     }
 
+    /// A sendable closure that an isolated method makes would run on Swift's global pool.
+    private nonisolated func each<Item: Sendable>(
+        _ items: [Item],
+        _ work: @escaping @Sendable (isolated CopyRun, Item) async throws(SourceFault) -> Tally
+    ) async throws(SourceFault) -> Tally {
+        try await source.each(items) { [self] item throws(SourceFault) in
+            try await work(self, item)
+        }
+    }
+
     private func page(of kind: CatalogKind, _ run: Move.Run, _ filter: SourceCalls.Form = [])
         async throws(SourceFault) -> (Tally, String?)
     {
         let query = filter + kind.row.expansions.map { ("expand[]", "data.\($0)") }
         let (objects, cursor) = try await list(kind.row.path, query, run)
-        let tally = try await source.each(objects) { [self] json throws(SourceFault) in
-            if let customer = json["customer"].sourceID, await !isCopied(customer: customer) {
+        let tally = try await each(objects) { copy, json throws(SourceFault) in
+            if let customer = json["customer"].sourceID, await !copy.isCopied(customer: customer) {
                 return Tally(kind.row.moved, json.sourceID ?? "", Stay(.dependency, customer))
             }
-            return try await catalog.take(kind, json)
+            return try await copy.catalog.take(kind, json)
         }
         for id in objects.compactMap(\.sourceID) where !kind.aliasPrefix.isEmpty {
             note(kind.aliasPrefix + id)
@@ -140,11 +150,11 @@ actor CopyRun: LoopActor {
             }
             if new.count < objects.count { (objects, cursor) = (Array(new), nil) }
         }
-        let tally = try await source.each(objects) { [customers] json throws(SourceFault) in
+        let tally = try await each(objects) { copy, json throws(SourceFault) in
             guard let foreign = json.sourceID else {
                 return Tally(.customer, "", Stay(.unreadable))
             }
-            return try await customers.refresh(foreign, listed: json)
+            return try await copy.customers.refresh(foreign, listed: json)
         }
         for id in objects.compactMap(\.sourceID) {
             note(id, isCopied: !tally.findings.contains { $0.foreign == id })
@@ -156,12 +166,12 @@ actor CopyRun: LoopActor {
         -> (Tally, String?)
     {
         let (objects, cursor) = try await list("/subscriptions", [("status", "ended")], run)
-        let tally = try await source.each(objects) { [self] json throws(SourceFault) in
+        let tally = try await each(objects) { copy, json throws(SourceFault) in
             let customer = json["customer"].sourceID ?? ""
-            guard await isCopied(customer: customer) else {
+            guard await copy.isCopied(customer: customer) else {
                 return Tally(.subscription, json.sourceID ?? "", Stay(.dependency, customer))
             }
-            return try await customers.take(ended: json, of: customer)
+            return try await copy.customers.take(ended: json, of: customer)
         }
         return (tally, cursor)
     }
@@ -174,10 +184,11 @@ actor CopyRun: LoopActor {
             alias.created < run.started && listed[alias.stem] == nil
                 && ["cus_", "product:", "coupon:"].contains { alias.foreign.hasPrefix($0) }
         }
-        let tally = try await source.each(unlisted) { [self] alias throws(SourceFault) in
+        let tally = try await each(unlisted) { copy, alias throws(SourceFault) in
+            let source = copy.source
             if let id = alias.target {
                 let kind: CatalogKind = alias.foreign.hasPrefix("product:") ? .product : .coupon
-                return try await catalog.deleteIfGone(kind, id)
+                return try await copy.catalog.deleteIfGone(kind, id)
             }
             let id = CustomerID(stem: alias.stem)
             guard await source.shard.replica.customer(id)?.details?.billing.isAtSource == true,
@@ -185,7 +196,7 @@ actor CopyRun: LoopActor {
                     "deleted"] == true
             else { return Tally() }
             return try await source.holding(id) { () throws(SourceFault) in
-                try await customers.delete(id)
+                try await copy.customers.delete(id)
             }
         }
         return (tally, cursor)

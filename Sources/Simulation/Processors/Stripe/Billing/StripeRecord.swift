@@ -88,8 +88,9 @@ extension StripeBook {
     mutating func new(_ kind: StripeKind, _ members: JSONValue) -> JSONValue {
         var head: JSONValue = [
             "id": .string(kind.form.prefix + turn.token(kind.form.count)),
-            "object": .string(kind.object), "livemode": .bool(account.isLive),
+            "object": .string(kind.object),
         ]
+        if kind != .discounts { head.set("livemode", .bool(account.isLive)) }
         if let name = Self.timeNames[kind, default: "created"] { head.set(name, JSONValue(time)) }
         return .object(head.members + members.members)
     }
