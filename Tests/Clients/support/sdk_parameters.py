@@ -76,7 +76,8 @@ def value_faults(value: Any, hint: Any, place: str) -> Iterator[str]:
             yield from value_faults(item, arguments[-1], f"{place}.{name}")
     elif not isinstance(value, str) or not (
         hint is str
-        or (hint is int and value.isdigit())
+        or (hint is int and value.removeprefix("-").isdigit())
+        or (hint is float and value.replace(".", "", 1).isdigit())
         or (hint is bool and value in ("true", "false"))
         or (origin is Literal and value in arguments)
     ):
