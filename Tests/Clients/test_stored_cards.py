@@ -346,7 +346,9 @@ def test_a_files_number_joins_its_card(
         (single.customer, twin.id, cards.VISA, "id_taken"),
     ]
     content = stripe_cards({"id": it[0], "card.id": it[1], "card.number": it[2]} for it in rows)
-    imported = importer(shop, shop.description["merchant"], tmp_path)
+    merchant = v1.accounts.retrieve_current().id
+    eventually(lambda: merchant in json.dumps(operate(shop, "merchants", "list")))
+    imported = importer(shop, merchant, tmp_path)
     for outcome in ("joined", "unchanged"):
         lines = imported(content)
         assert [it["payment_method"] or it["reason"] for it in lines] == [it[3] for it in rows]
