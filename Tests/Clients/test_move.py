@@ -212,7 +212,8 @@ def test_a_second_copy_follows_deletions_cards_balances_and_lookup_keys(shop: Sh
     [card] = there.all(f"customers/{ada['customer']}/payment_methods")
     shop.move("in")
 
-    there.post(f"prices/{new}", lookup_key="tea", transfer_lookup_key=True)
+    there.post(f"prices/{old}", lookup_key="old tea")
+    there.post(f"prices/{new}", lookup_key="tea")
     there.call("DELETE", "coupons/SPRING")
     there.call("DELETE", f"customers/{gone['customer']}")
     there.call("DELETE", f"subscriptions/{bob['id']}")
