@@ -116,9 +116,9 @@ class World:
             "payment_intents", amount=amount, currency="usd", confirm=True, **sale, **form
         )
 
-    def native(self) -> str:
+    def native(self, shop: Shop) -> str:
         """The id that operators see."""
-        owner = ["--merchant", self.shop.merchant.id, "--mode", "test", "--matter", "case-1"]
+        owner = ["--merchant", shop.merchant.id, "--mode", "test", "--matter", "case-1"]
         told = operate(self.demo, "compliance", "holds", "place", self.customer, *owner)
         operate(self.demo, "compliance", "holds", "release", self.customer, *owner)
         return told["result"].split()[0]
@@ -190,7 +190,7 @@ def test_commands_events_and_searches_have_them(world: World) -> None:
 
 @pytest.mark.long
 def test_free_text_stays_as_it_was_written(world: World) -> None:
-    native, plain = world.native(), StripeAccount(world.shop.base, world.shop.key)
+    native, plain = world.native(world.twin), StripeAccount(world.twin.base, world.twin.key)
     assert NATIVE.fullmatch(native)
     for text in (native, world.customer, "Pizzza"):
         form = {"description": text, "metadata": {"customer": text, "id": text}}
@@ -201,7 +201,7 @@ def test_free_text_stays_as_it_was_written(world: World) -> None:
 
 @pytest.mark.long
 def test_merchants_with_the_same_ids_stay_apart(world: World) -> None:
-    path, native = f"customers/{world.customer}", world.native()
+    path, native = f"customers/{world.customer}", world.native(world.shop)
     assert world.shop.post(path, name="Ada", description="ours")["description"] == "ours"
     assert world.twin.get(path)["description"] is None
     assert world.stranger.refusal("GET", path) == (404, "resource_missing")
@@ -248,12 +248,13 @@ def test_requests_about_objects_at_stripe_are_passed_on_or_refused(world: World)
     assert stripe.get(path)["metadata"] == {"a b": "c&d=é"}
     assert ids(shop.get("invoices", customer=stays["customer"])) == [invoice]
     assert shop.get(f"invoices/{invoice}") == stripe.get(f"invoices/{invoice}")
-    [charge] = ids(stripe.get("charges", customer=stays["customer"]))
+    [charge] = stripe.get("charges", customer=stays["customer"])["data"]
+    form = f"payment_intent={charge['payment_intent']}&amount=100"
     headers = {"Authorization": f"Bearer {shop.key}", "Idempotency-Key": "refund-1"}
     for _ in range(2):
-        answer = wire.send(shop.base, "POST", "/v1/refunds", f"charge={charge}&amount=100", headers)
+        answer = wire.send(shop.base, "POST", "/v1/refunds", form, headers)
         assert answer.status == 200, answer.body
-    assert shop.get(f"charges/{charge}")["amount_refunded"] == 100
+    assert shop.get(f"charges/{charge['id']}")["amount_refunded"] == 100
 
     refused, price = (400, "billed_at_stripe"), shop.new_price(300)
     assert shop.refusal("POST", path, items=[{"price": price}]) == refused
