@@ -223,17 +223,18 @@ def test_rules_reports_and_the_console_have_them(world: World) -> None:
         shop.send("POST", "payment_intents", confirm=True, off_session=True, **sale).status == 402
     )
     shop.call("DELETE", f"radar/rules/{rule}")
-    end = world.pay(1202)["created"] + 60
+    world.pay(1202)
     member = join(world.demo, shop.merchant.id)
     assert ids(member.must("GET", f"/customer_names?ids[]={customer}")) == [customer]
     for name in ("payments", "customers"):
         text = member.post(f"/exports/{name}").body.decode()
         assert customer in text and not NATIVE.search(text)
     assert not NATIVE.search(json.dumps(member.must("GET", "/requests")))
-    kind = "balance_change_from_activity.itemized.3"
-    eventually(lambda: shop.get("balance_transactions")["data"])
-    end = min(end, shop.get(f"reporting/report_types/{kind}")["data_available_end"] + 1)
-    terms = {"interval_start": 0, "interval_end": end, "columns": ["customer_id", "gross"]}
+    kind = "invoices.itemized.1"
+    invoice = shop.post("invoices", customer=customer)["id"]
+    shop.post(f"invoices/{invoice}/finalize")
+    end = shop.get(f"reporting/report_types/{kind}")["data_available_end"] + 1
+    terms = {"interval_start": 0, "interval_end": end, "columns": ["customer_id", "total"]}
     begun = shop.post("reporting/report_runs", report_type=kind, parameters=terms)["id"]
     url = eventually(lambda: shop.get(f"reporting/report_runs/{begun}")["result"])["url"]
     text = requests.get(url, headers={"Authorization": f"Bearer {shop.key}"}, timeout=60).text
