@@ -185,7 +185,8 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
 
     [charge] = move.stripe.all("charges", customer=moved["customer"])
     move.hooks.status = 500
-    assert move.shop.post("refunds", charge=charge["id"], amount=300)["status"] == "succeeded"
+    refund = move.shop.post("refunds", payment_intent=charge["payment_intent"], amount=300)
+    assert refund["status"] == "succeeded"
     eventually(lambda: move.heard("charge.refunded"))
     move.hooks.status = 200
     eventually(lambda: len(move.heard("charge.refunded")) > 1, what="Stripe's retry")

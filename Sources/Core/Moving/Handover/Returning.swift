@@ -38,8 +38,9 @@ public struct Returning {
         }
         let billing = details.billing
         for id in billing.subscriptions where sides.here[id]?.custody == .own {
-            let foreign = sides.there(id)?.foreign
-            return Stay(foreign == nil ? .changedHere : .periodEnded, foreign ?? "\(id)")
+            // Stripe's side lacks one that it has ended, so only its id tells that it was imported.
+            return id.stem.text.hasSuffix(Alias.mark) || sides.there(id) != nil
+                ? Stay(.periodEnded) : Stay(.changedHere, "subscriptions")
         }
         for (promise, (here, there)) in zip(sides.handover.promises, pairs) {
             if let reason = reason(against: here, there, promise) {
