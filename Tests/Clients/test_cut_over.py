@@ -187,9 +187,9 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
     move.hooks.status = 500
     refund = move.shop.post("refunds", payment_intent=charge["payment_intent"], amount=300)
     assert refund["status"] == "succeeded"
-    eventually(lambda: move.heard("charge.refunded"))
+    eventually(lambda: move.heard("refund.created"))
     move.hooks.status = 200
-    eventually(lambda: len(move.heard("charge.refunded")) > 1, what="Stripe's retry")
+    eventually(lambda: len(move.heard("refund.created")) > 1, what="Stripe's retry")
 
     for one in (moved, stays):
         move.stripe.post(f"customers/{one['customer']}", name="Grace")
