@@ -43,8 +43,10 @@ struct ReportWalk: Sendable {
     mutating func next() async -> [UInt8]? {
         if !stretch.isEmpty {
             guard await readPage() else { return nil }
-            let names = await ImportedNames(of: run.owner, for: sheet.markedIDs.map(\.stem)) {
-                [replica] in await replica.stored($0)
+            // Outside an actor, an asynchronous closure would leave the loop.
+            var names = ImportedNames(of: run.owner)
+            for id in sheet.markedIDs where names[id] == nil {
+                if let alias: Alias = await replica.stored(id.stem) { names.add(alias) }
             }
             sheet.show(names)
             return sheet.takeBytes()
