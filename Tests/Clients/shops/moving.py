@@ -17,7 +17,14 @@ COUNT = 200
 def test_djstripe_goes_on_for_three_months_and_each_period_is_billed_once(tmp_path: Path) -> None:
     require_isolation()
     with running_demo(ProcessorDemo(tmp_path / "demo", "stripe:merchant")) as demo:
-        there = StripeAccount(demo.processor("stripe").base)
+        stripe = demo.processor("stripe")
+        # dj-stripe takes no key as short as the demo's.
+        there = StripeAccount(stripe.base, "sk_test_" + "simulated" * 3)
+        stripe.set_accounts([stripe.accounts[0] | {"api_key": there.key}])
+        file = tmp_path / "stripe.env"
+        file.write_text(f"api_key={there.key}\nnotice_secret=whsec_simulated\n")
+        merchant = ["--merchant", demo.get("/v1/account").json["id"]]
+        operate(demo, "links", "credentials", "set", stripe.id, *merchant, "--file", file)
         here = StripeAccount(demo.base, demo.key)
         made = there.fill(COUNT)
         before = finish(launch("djstripe", "before_move", tmp_path, there.base, there.key, ""))
