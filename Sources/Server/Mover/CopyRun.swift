@@ -110,26 +110,17 @@ actor CopyRun: LoopActor {
         return catalog.isDry && listed[source.owner.stem(ofImported: foreign)] ?? listed.isEmpty
     }
 
-    /// A sendable closure that an isolated method makes would run on Swift's global pool.
-    private nonisolated func each<Item: Sendable>(
-        _ items: [Item],
-        _ work: @escaping @Sendable (isolated CopyRun, Item) async throws(SourceFault) -> Tally
-    ) async throws(SourceFault) -> Tally {
-        try await source.each(items) { [self] item throws(SourceFault) in
-            try await work(self, item)
-        }
-    }
-
     private func page(of kind: CatalogKind, _ run: Move.Run, _ filter: SourceCalls.Form = [])
         async throws(SourceFault) -> (Tally, String?)
     {
         let query = filter + kind.row.expansions.map { ("expand[]", "data.\($0)") }
         let (objects, cursor) = try await list(kind.row.path, query, run)
-        let tally = try await each(objects) { copy, json throws(SourceFault) in
-            if let customer = json["customer"].sourceID, await !copy.isCopied(customer: customer) {
+        // With a capture list, Swift would run such a closure on its global pool.
+        let tally = try await source.each(objects) { json throws(SourceFault) in
+            if let customer = json["customer"].sourceID, await !self.isCopied(customer: customer) {
                 return Tally(kind.row.moved, json.sourceID ?? "", Stay(.dependency, customer))
             }
-            return try await copy.catalog.take(kind, json)
+            return try await self.catalog.take(kind, json)
         }
         for id in objects.compactMap(\.sourceID) where !kind.aliasPrefix.isEmpty {
             note(kind.aliasPrefix + id)
@@ -150,11 +141,11 @@ actor CopyRun: LoopActor {
             }
             if new.count < objects.count { (objects, cursor) = (Array(new), nil) }
         }
-        let tally = try await each(objects) { copy, json throws(SourceFault) in
+        let tally = try await source.each(objects) { json throws(SourceFault) in
             guard let foreign = json.sourceID else {
                 return Tally(.customer, "", Stay(.unreadable))
             }
-            return try await copy.customers.refresh(foreign, listed: json)
+            return try await self.customers.refresh(foreign, listed: json)
         }
         for id in objects.compactMap(\.sourceID) {
             note(id, isCopied: !tally.findings.contains { $0.foreign == id })
@@ -166,12 +157,12 @@ actor CopyRun: LoopActor {
         -> (Tally, String?)
     {
         let (objects, cursor) = try await list("/subscriptions", [("status", "ended")], run)
-        let tally = try await each(objects) { copy, json throws(SourceFault) in
+        let tally = try await source.each(objects) { json throws(SourceFault) in
             let customer = json["customer"].sourceID ?? ""
-            guard await copy.isCopied(customer: customer) else {
+            guard await self.isCopied(customer: customer) else {
                 return Tally(.subscription, json.sourceID ?? "", Stay(.dependency, customer))
             }
-            return try await copy.customers.take(ended: json, of: customer)
+            return try await self.customers.take(ended: json, of: customer)
         }
         return (tally, cursor)
     }
@@ -184,11 +175,11 @@ actor CopyRun: LoopActor {
             alias.created < run.started && listed[alias.stem] == nil
                 && ["cus_", "product:", "coupon:"].contains { alias.foreign.hasPrefix($0) }
         }
-        let tally = try await each(unlisted) { copy, alias throws(SourceFault) in
-            let source = copy.source
+        let tally = try await source.each(unlisted) { alias throws(SourceFault) in
+            let source = self.source
             if let id = alias.target {
                 let kind: CatalogKind = alias.foreign.hasPrefix("product:") ? .product : .coupon
-                return try await copy.catalog.deleteIfGone(kind, id)
+                return try await self.catalog.deleteIfGone(kind, id)
             }
             let id = CustomerID(stem: alias.stem)
             guard await source.shard.replica.customer(id)?.details?.billing.isAtSource == true,
@@ -196,7 +187,7 @@ actor CopyRun: LoopActor {
                     "deleted"] == true
             else { return Tally() }
             return try await source.holding(id) { () throws(SourceFault) in
-                try await copy.customers.delete(id)
+                try await self.customers.delete(id)
             }
         }
         return (tally, cursor)
