@@ -48,6 +48,20 @@ final class PosixFileSystemTests {
         #expect(mode(folder + "/out") == 0o750)
     }
 
+    @Test("a write never puts a new folder in the place of a root that has gone")
+    func root() throws {
+        let files = PosixExchange(root: folder + "/volume/cluster")
+        for name in ["object", "log/object"] {
+            #expect(throws: FileError.self) {
+                try files.write([1], to: folder + "/volume/cluster/" + name)
+            }
+        }
+        #expect(mode(folder + "/volume") == 0)
+        try files.write([1], to: folder + "/volume/cluster2/object")
+        #expect(mkdir(folder + "/volume/cluster", 0o700) == 0)
+        try files.write([1], to: folder + "/volume/cluster/log/object")
+    }
+
     @Test("appended blocks read back, and the zeros ahead of them stay within the file")
     func appends() throws {
         let file = try disk.open(folder + "/log", create: true)

@@ -5,8 +5,10 @@ import Glibc
 /// program has a user of its own.
 public struct PosixExchange: FileExchange {
     private let disk = PosixFileSystem()
+    private let root: String?
 
-    public init() {}
+    /// - Parameter root: a folder that no write creates, as its volume may have been unmounted.
+    public init(root: String? = nil) { self.root = root }
 
     public func revision(of path: String) throws(FileError) -> [Int64]? {
         var status = stat()
@@ -53,7 +55,11 @@ public struct PosixExchange: FileExchange {
     /// removes the orders there. All other folders are for the owner alone.
     private func createFolder(_ path: String) throws(FileError) {
         let isNewOutbox = path.hasSuffix("/out") && !disk.exists(path)
-        try disk.createDirectory(path)
+        if let root, (path + "/").hasPrefix(root + "/") {
+            try disk.createDirectory(path, below: root)
+        } else {
+            try disk.createDirectory(path)
+        }
         var parent = stat()
         guard isNewOutbox, stat(folder(of: path), &parent) == 0 else { return }
         // The group may write to the parent, and so could put a link here.

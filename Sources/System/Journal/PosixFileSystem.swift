@@ -6,8 +6,13 @@ public struct PosixFileSystem: FileSystem {
     public init() {}
 
     public func createDirectory(_ path: String) throws(FileError) {
-        var partial = path.hasPrefix("/") ? "/" : ""
-        for part in path.split(separator: "/") {
+        try createDirectory(path, below: path.hasPrefix("/") ? "/" : "")
+    }
+
+    /// - Parameter root: a beginning of the path, which has to exist.
+    func createDirectory(_ path: String, below root: String) throws(FileError) {
+        var partial = root
+        for part in path.dropFirst(root.count).split(separator: "/") {
             let parent = partial.isEmpty ? "." : partial
             partial += partial.isEmpty || partial.hasSuffix("/") ? part : "/" + part
             if mkdir(partial, 0o700) == 0 {

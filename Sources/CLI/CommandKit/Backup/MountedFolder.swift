@@ -15,7 +15,7 @@ final class MountedFolder: ObjectStore {
     }
 
     private let files = PosixExchange()
-    private let objects: FolderStore
+    private let path: String
     /// The cluster's folder at the destination.
     private let folder: String
     /// The file that names `folder` once it has existed; nil where this process must not write it.
@@ -24,10 +24,15 @@ final class MountedFolder: ObjectStore {
 
     init(path: String, cluster: String, dataFolder: String, isNode: Bool) {
         let (folder, record) = ("\(path)/\(cluster)", dataFolder + "/backup-destination")
-        objects = FolderStore(path: path, files: PosixExchange())
-        self.folder = folder
+        (self.path, self.folder) = (path, folder)
         self.record = isNode ? record : nil
         hasExisted = Atomic(Files.read(record) == Array(folder.utf8))
+    }
+
+    /// A volume that goes during a write must not be replaced by a new folder on this disk.
+    private var objects: FolderStore {
+        let isExpected = hasExisted.load(ordering: .sequentiallyConsistent)
+        return FolderStore(path: path, files: PosixExchange(root: isExpected ? folder : nil))
     }
 
     func get(_ name: String) throws -> [UInt8]? { try mounted { try objects.get(name) } }
