@@ -109,7 +109,8 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         case .canceling: (move.there[1].isEnding, move.there[1].marker) = (true, "acct_other")
         case .notActive: move.there[1].terms.status = .pastDue
         case .renewsSoon: move.world.now = may.start.advanced(byMilliseconds: -7_000_000)
-        case .unansweredCall: move.handover.unansweredCall = move.world.now
+        case .unansweredCall:
+            move.handover.unansweredCall = move.world.now.advanced(byMilliseconds: -23 * 3_600_000)
         case .refusedByStripe: move.rejected = "\(move.there[1].terms.id)"
         case .unsupported: move.there[1].terms.anchor = date("2026-04-03")
         default: move.debt = reason

@@ -125,13 +125,14 @@ def test_each_period_is_billed_once_and_the_shop_hears_only_true_ends(move: Move
     customer = f"customers/{plain['customer']}"
     move.stripe.post(f"{customer}/balance_transactions", amount=-700, currency="usd")
     move.copy()
+    late = move.stripe.subscribe()
 
     other = move.stripe.post("webhook_endpoints", url=move.hooks.url, enabled_events=["*"])["id"]
     assert move.run("cut_over", old_endpoint=move.old)["stop_code"] == "other_endpoint"
     assert move.findings() == {other: "listening"}
     move.stripe.call("DELETE", f"webhook_endpoints/{other}")
     dry = move.run("cut_over", old_endpoint=move.old, dry_run=True)
-    assert move.findings() == {ending["customer"]: "canceling"}
+    assert move.findings() == {ending["customer"]: "canceling", late["id"]: "not_copied"}
     assert move.endpoints() == {move.old: "enabled"} and move.there(plain) == plain
 
     assert move.run("cut_over", old_endpoint=move.old)["report"] == dry["report"]
@@ -187,6 +188,8 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
     move.hooks.status = 500
     refund = move.shop.post("refunds", payment_intent=charge["payment_intent"], amount=300)
     assert refund["status"] == "succeeded"
+    log = json.dumps(operate(move.demo, "audit"))
+    assert f"POST /v1/subscriptions/{stays['id']}" in log and refund["id"] in log
     eventually(lambda: move.heard("refund.created"))
     move.hooks.status = 200
     eventually(lambda: len(move.heard("refund.created")) > 1, what="Stripe's retry")
@@ -206,8 +209,18 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
     code = hmac.new(move.secret.encode(), f"{now}.{body}".encode(), "sha256").hexdigest()
     headers = {"Stripe-Signature": f"t={now},v1={code}", "Content-Type": "application/json"}
     path = f"/moves/{move.merchant.id}/test"
-    assert wire.send(move.demo.base, "POST", path, body, headers).status == 400
+    for padding, status in [(0, 400), (200_000, 400), (300_000, 413)]:
+        sent = wire.send(move.demo.base, "POST", path, body + " " * padding, headers)
+        assert sent.status == status
     assert move.deleted() == []
+
+    # Stripe disables an endpoint that has failed for days.
+    relay = move.shop.get("moves/current")["relay"]["relay_endpoint"]
+    move.stripe.post(f"webhook_endpoints/{relay}", disabled=True)
+    assert (move.run("copy")["status"], move.findings()) == ("done", {})
+    assert relay not in move.endpoints()
+    move.stripe.post(f"customers/{stays['customer']}", name="Hedy")
+    eventually(lambda: "Hedy" in [one["name"] for one in move.heard("customer.updated")])
 
     # A change whose answer is lost may still take effect.
     move.link.control("disconnect after all count 1")

@@ -142,7 +142,9 @@ struct MerchantResponder: Responder {
 
     private func refusal(of request: Request, byteCount: Int) -> RequestRefusal? {
         if request.isUpload { return byteCount <= Upload.bodyByteCountMax ? nil : .fileTooLarge }
-        return byteCount <= options.bodyByteCountMax ? nil : .bodyTooLarge
+        guard byteCount > options.bodyByteCountMax else { return nil }
+        let countMax = RelayAddress.bodyByteCountMax(at: request.head.path) ?? 0
+        return byteCount <= countMax ? nil : .bodyTooLarge
     }
 
     private func announcedByteCount(_ request: Request) -> Int {

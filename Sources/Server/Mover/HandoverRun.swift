@@ -4,8 +4,9 @@ import Moving
 import Payments
 import Primitives
 import Vault
+import WebWire
 
-//   a cut-over:    checking ─▶ relay (on) ─▶ handover, page by page
+//   a cut-over:    checking ─▶ relay (on) ─▶ handover, page by page ─▶ new customers (at 100 %)
 //   a way back:    checking ─▶ handover, page by page ─▶ relay (off, if no customer needs it)
 
 /// The steps of a cut-over or a way back. Each may be repeated. Loop only.
@@ -28,7 +29,8 @@ struct HandoverRun: Sendable {
             guard try await relay.isOn() || run.order.isDry else {
                 return RunStep(phase: .relay, cursor: run.cursor)
             }
-            return try await page(before: nil)
+            return try await page(before: share == .percent(100) ? .newCustomers : nil)
+        case (.cutOver, .newCustomers): return try await pageOfUncopied()
         case (.cutOver, _):
             let isOn = try await relay.isOn()
             guard !isOn, !run.order.isDry else {
@@ -47,6 +49,26 @@ struct HandoverRun: Sendable {
             return RunStep()
         case (.back, _): return RunStep(phase: .handover)
         }
+    }
+
+    /// Names the subscriptions whose customers have no copy, as Stripe goes on billing them.
+    private func pageOfUncopied() async throws(SourceFault) -> RunStep {
+        let place: SourceCalls.Form = [
+            ("limit", "\(Self.pageCount)"), ("starting_after", run.cursor),
+        ]
+        guard let page = try await source.calls.get("/subscriptions", place) else {
+            throw .stop(.callRefused)
+        }
+        var step = RunStep()
+        for json in page["data"].elements where json["ended_at"] == .null {
+            let customer = json["customer"].sourceID ?? ""
+            let stem = source.aliases.stem(for: customer)
+            guard await replica.record(RecordID(.handover, stem)) == nil else { continue }
+            step.tally.stay(.subscription, json.sourceID ?? "", Stay(.notCopied, customer))
+        }
+        if page["has_more"] == true { step.cursor = page["data"].elements.last?.sourceID }
+        step.phase = step.cursor == nil ? nil : .newCustomers
+        return step
     }
 
     /// The shop has to go on talking to the gateway while that bills one of its moved customers.

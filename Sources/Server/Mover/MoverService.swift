@@ -110,7 +110,7 @@ package actor MoverService: MoverRole {
             return await Passing(source: source(of: move), request: request, deadline: deadline)
                 .reply()
         case .relay(let signature, let body):
-            let relay = Relay(source: source(of: move), move: move)
+            let relay = Relay(source: source(of: move), move: move, deadline: deadline)
             return .move(.answered(status: await relay.take(body, signature: signature), body: []))
         case .resolve, .names: return .failure(.unavailable)
         }
@@ -167,6 +167,9 @@ package actor MoverService: MoverRole {
         let run = move.run
         guard run.phase != .starting else { return try await removeFindings(before: run, source) }
         switch run.order.kind {
+        case .copy where run.phase == .relay:
+            let tally = try await RelaySwitch(source: source, move: move).mend()
+            return RunStep(tally: tally, phase: .products)
         case .copy:
             let present =
                 copy.flatMap { $0.number == run.number ? $0 : nil } ?? CopyRun(source, run)
@@ -189,7 +192,8 @@ package actor MoverService: MoverRole {
             .map { RowName(.record($0, in: shard.group)) }
         if !rows.isEmpty, await !shard.proposeCertainly([.removed(rows)]) { throw .silent }
         guard next == nil else { return RunStep(phase: .starting, cursor: next) }
-        return RunStep(phase: run.order.kind == .copy ? .products : .checking)
+        guard run.order.kind == .copy else { return RunStep(phase: .checking) }
+        return RunStep(phase: run.order.isDry ? .products : .relay)
     }
 
     /// Also for a run that was stopped during the step, so that its report is whole.

@@ -54,7 +54,9 @@ struct Passing {
         let reply = try await send()
         // These two statuses may come while the change is still being made. A creation's answer
         // may be lost on its way to the shop, whose retry has to meet its key at Stripe.
-        let isCreation = Self.collections.contains { request.target.hasSuffix($0) }
+        let isCreation =
+            Self.collections.contains { request.target.hasSuffix($0) }
+            || FormText.pairs(request.body).contains { $0.name.hasPrefix("add_invoice_items") }
         if case .answered(let status, _) = reply, status < 500, status != 409,
             status != 200 || !isCreation
         {
@@ -66,17 +68,24 @@ struct Passing {
     }
 
     private func send() async throws(SourceFault) -> MoveReply {
-        // The caller has given up, and may have asked for the opposite since.
-        guard source.loop.now < deadline else { throw .silent }
         let headers = [
             request.version.map { "Stripe-Version: \($0)" },
             request.key.map { "Idempotency-Key: \($0)" },
             request.method == "POST" ? "Content-Type: application/x-www-form-urlencoded" : nil,
         ]
-        let answer = try await source.calls.send(
-            WebCall(
-                "move_pass", request.method, String(request.target.dropFirst("/v1".count)),
-                headers: headers.compactMap { $0 }, body: [.text(request.body)]))
+        let call = WebCall(
+            "move_pass", request.method, String(request.target.dropFirst("/v1".count)),
+            headers: headers.compactMap { $0 }, body: [.text(request.body)])
+        let answer: WebAnswer
+        if request.method == "GET" {
+            answer = try await source.calls.send(call)
+        } else {
+            var objects = ["\(request.method) \(request.target.prefix { $0 != "?" }.prefix(200))"]
+            if let id = request.customer, let name = await source.aliases.foreign(of: id.stem) {
+                objects.append(name)
+            }
+            answer = try await SourceAudit(source).pass(call, about: objects, before: deadline)
+        }
         guard JSONValue(parsing: answer.body) != nil else { throw .silent }
         return .answered(status: answer.status, body: answer.body)
     }

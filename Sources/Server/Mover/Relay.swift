@@ -1,5 +1,6 @@
 import Billing
 import Cluster
+import Environment
 import Gateway
 import Invoicing
 import Moving
@@ -15,6 +16,7 @@ import WebWire
 struct Relay {
     let source: Source
     let move: Move
+    let deadline: MonotonicInstant
 
     private var shard: ShardGateway { source.shard }
 
@@ -72,12 +74,14 @@ struct Relay {
         let custody = await subscription(of: event)?.custody
         if case .promised? = custody, event.isEcho, event.hiddenCancellation == nil { return false }
         do {
-            if await shard.replica.record(RecordID(.handover, id.stem)) != nil {
-                try await source.holding(id) { () throws(SourceFault) in
-                    _ = try await CustomerHandover(id, source)?.advance()
+            try await source.following(before: deadline) { () throws(SourceFault) in
+                if await shard.replica.record(RecordID(.handover, id.stem)) != nil {
+                    try await source.holding(id) { () throws(SourceFault) in
+                        _ = try await CustomerHandover(id, source)?.advance()
+                    }
+                } else if event.type.hasPrefix("customer.") {
+                    _ = try await CustomerCopy(source).refresh(foreign)
                 }
-            } else if event.type.hasPrefix("customer.") {
-                _ = try await CustomerCopy(source).refresh(foreign)
             }
         } catch { isFollowed = false }
         let handover: Handover? = await shard.replica.stored(id.stem)

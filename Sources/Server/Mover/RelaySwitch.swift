@@ -15,6 +15,11 @@ import WebWire
 struct RelaySwitch {
     let source: Source
     let move: Move
+    /// Nil in a cut-over or a way back.
+    private var mending: MoveOrder?
+    private var order: MoveOrder { mending ?? move.run.order }
+
+    init(source: Source, move: Move) { (self.source, self.move) = (source, move) }
 
     private typealias Survey = (
         endpoints: SourceEndpoints, names: Move.Relay.Names, version: String?
@@ -33,8 +38,7 @@ struct RelaySwitch {
             try await set(.registering(names))
             // Stripe shows a secret only once, so an endpoint from before a crash is of no use.
             for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
-            let write = endpoints.registering(
-                names, origin: move.run.order.origin, version: version)
+            let write = endpoints.registering(names, origin: order.origin, version: version)
             guard let made = try await send(write), let id = made.sourceID,
                 let secret = made["secret"].text
             else {
@@ -50,6 +54,30 @@ struct RelaySwitch {
             }
         }
         try await set(.on(names, own))
+    }
+
+    /// Lets Stripe's events reach the shop again. A failure is only a finding, as the copy has to
+    /// go on: it finds the subscriptions that Stripe no longer bills.
+    func mend() async throws(SourceFault) -> Tally {
+        var failure = Tally()
+        do throws(SourceFault) {
+            let endpoints = try await list()
+            guard let found = endpoints.mending(move.relay, origin: order.origin) else {
+                return Tally()
+            }
+            let name = endpoints.own.first ?? move.relay.own?.id ?? ""
+            failure = Tally(.webhookEndpoint, name, Stay(.notRelaying))
+            // The first step registers, and the second finds the old endpoint disabled.
+            for _ in 0..<2 {
+                var next = RelaySwitch(source: source, move: await source.move() ?? move)
+                next.mending = found
+                try await next.stepOn()
+            }
+            return Tally()
+        } catch {
+            if error == .silent { throw error }
+            return failure
+        }
     }
 
     func turnOff() async throws(SourceFault) {
@@ -72,13 +100,13 @@ struct RelaySwitch {
     private func survey() async throws(SourceFault) -> Survey {
         let (endpoints, owner) = (try await list(), source.owner)
         let here = await source.shard.replica.endpoints(of: owner.merchant, isLive: owner.isLive)
-        let old = move.relay.names.map(\.old) ?? move.run.order.oldEndpoint
-        if let named = move.run.order.oldEndpoint, !endpoints.has(named) {
+        let old = move.relay.names.map(\.old) ?? order.oldEndpoint
+        if let named = order.oldEndpoint, !endpoints.has(named) {
             throw .stop(.noOldEndpoint)
         }
         let listeners = endpoints.listeners(besides: old, link: source.link)
-        guard listeners.isEmpty else { throw try await stop(for: listeners) }
-        switch endpoints.names(for: move.run.order, among: here, known: move.relay.names) {
+        guard listeners.isEmpty || mending != nil else { throw try await stop(for: listeners) }
+        switch endpoints.names(for: order, among: here, known: move.relay.names) {
         case .success(let names):
             return (endpoints, names, here.first { $0.id == names.here }?.apiVersion)
         case .failure(let stop): throw .stop(stop)

@@ -23,9 +23,12 @@ actor Source: LoopActor {
     private var fastest = Duration.seconds(60)
     /// The calls of the present items that have waited for the rate limit, less the others.
     private var waitingLead = 0
+    private var followedEventCount = 0
 
     /// Enough for Stripe's live rate at a latency of 200 ms.
     private static let windowMax = 16
+    /// A night of renewals at Stripe sends many at once, and payments wait behind their calls.
+    private static let followedEventCountMax = 8
 
     init(_ shard: ShardGateway, of owner: MerchantMode, link: String) {
         (self.shard, self.owner, self.link, loop) = (shard, owner, link, shard.loop)
@@ -80,6 +83,19 @@ actor Source: LoopActor {
         let result = await batch.run(workerCount: window, in: shard)
         window = waitingLead > 0 ? max(1, window * 2 / 3) : min(Self.windowMax, window + 2)
         return try result.get()
+    }
+
+    /// Runs the calls that one of Stripe's events causes, once it is its turn.
+    nonisolated func following(
+        before deadline: MonotonicInstant, _ work: () async throws(SourceFault) -> Void
+    ) async throws(SourceFault) {
+        while onLoop({ $0.followedEventCount }) >= Self.followedEventCountMax {
+            guard loop.now < deadline, !shard.hasEnded else { throw .silent }
+            await loop.sleep(for: .milliseconds(20))
+        }
+        onLoop { $0.followedEventCount += 1 }
+        defer { onLoop { $0.followedEventCount -= 1 } }
+        try await work()
     }
 
     func note(latency: Duration) {

@@ -40,9 +40,10 @@ actor SourceAudit: LoopActor {
         guard await archive?.archiveApplied() != false else { throw .silent }
         let isPlanned = plan?.action == write.action && plan?.objects.contains(write.object) == true
         if isPlanned, let plan, planLine == nil {
-            planLine = Task { await begin(plan.action, plan.objects) }
+            planLine = Task { await begin(plan.action.rawValue, plan.objects) }
         }
-        let line = isPlanned ? await planLine?.value : await begin(write.action, [write.object])
+        let line =
+            isPlanned ? await planLine?.value : await begin(write.action.rawValue, [write.object])
         guard let line else { throw .silent }
         let digest = sha256Digest(of: source.owner.encoded + seed + write.identity)
         let key = String(decoding: digest.map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
@@ -56,17 +57,31 @@ actor SourceAudit: LoopActor {
         return answer
     }
 
+    /// Sends a change that the shop has asked for.
+    func pass(_ call: WebCall, about objects: [String], before deadline: MonotonicInstant)
+        async throws(SourceFault) -> WebAnswer
+    {
+        guard let line = await begin("move.request.pass_on", objects) else { throw .silent }
+        // After its deadline the caller has given up, and may have asked for the opposite.
+        let answer = loop.now < deadline ? try? await source.calls.send(call) : nil
+        let made = answer.flatMap { JSONValue(parsing: $0.body)?.sourceID }.map { " with \($0)" }
+        let text = answer.map { "Stripe has answered \($0.status)\(made ?? "")" } ?? "no answer"
+        _ = await log(
+            .concluded(
+                request: line, isDone: answer?.status == 200, text: text, audience: .merchant))
+        guard let answer else { throw .silent }
+        return answer
+    }
+
     /// Tells the results of the planned writes.
     func conclude() async {
         guard let plan, let line = await planLine?.value else { return }
         await conclude(line, plan.objects, statuses)
     }
 
-    private func begin(_ action: SourceWrite.Action, _ objects: [String]) async -> UInt64? {
-        await log(
-            .atSource(
-                SourceChange(
-                    owner: source.owner, maker: maker, name: action.rawValue, objects: objects)))
+    private func begin(_ name: String, _ objects: [String]) async -> UInt64? {
+        let change = SourceChange(owner: source.owner, maker: maker, name: name, objects: objects)
+        return await log(.atSource(change))
     }
 
     private func conclude(_ line: UInt64, _ objects: [String], _ statuses: [String: Int]) async {

@@ -28,8 +28,8 @@ public struct BothSides: Sendable {
 
     /// A renewal's invoice must not come between the read and the write, also when calls are slow.
     static let marginMilliseconds: Int64 = 2 * 3_600_000
-    /// Stripe has finished or dropped a call by then.
-    public static let callMilliseconds: Int64 = 600_000
+    /// So long a shop may repeat a request under its idempotency key, which only Stripe knows.
+    public static let callMilliseconds: Int64 = 24 * 3_600_000
 
     var marker: Marker { Marker(handover.owner) }
     var isAtSource: Bool { customer.details?.billing.isAtSource ?? false }

@@ -7,6 +7,9 @@ public struct SourceEndpoints: Sendable {
     private let all: [JSONValue]
     private let owner: MerchantMode
 
+    /// In the metadata of the gateway's endpoint, for a cluster that a restore has made forget them.
+    private static let (oldKey, hereKey) = ("sunny_old_endpoint", "sunny_endpoint")
+
     public init(_ all: [JSONValue], of owner: MerchantMode) {
         (self.all, self.owner) = (all, owner)
     }
@@ -53,18 +56,42 @@ public struct SourceEndpoints: Sendable {
         return .success(Move.Relay.Names(old: order.oldEndpoint, here: here.id, events: events))
     }
 
+    /// The order that registers the gateway's endpoint anew, where the shop gets no events: a
+    /// restore has lost the secret, or the endpoint is disabled or gone. Otherwise nil.
+    public func mending(_ relay: Move.Relay, origin: String) -> MoveOrder? {
+        let found = all.first(where: Marker(owner).isOn) ?? .null
+        let isWorking = relay.own.map { isEnabled($0.id) } ?? false
+        switch relay {
+        case .off: guard found != .null else { return nil }
+        case .on, .enabling: guard !isWorking else { return nil }
+        case .registering, .disabling: break
+        }
+        let old = relay.names.map(\.old) ?? found["metadata"][Self.oldKey].text
+        guard old.map(isEnabled) != true else { return nil }
+        let address = found["url"].text.flatMap { $0.hasSuffix(path) ? $0 : nil }
+        var order = MoveOrder(
+            kind: .copy, isDry: false,
+            origin: address.map { String($0.dropLast(path.count)) } ?? origin)
+        order.oldEndpoint = old.flatMap { has($0) ? $0 : nil }
+        order.endpoint =
+            relay.names?.here ?? found["metadata"][Self.hereKey].text.flatMap { EndpointID($0) }
+        return order
+    }
+
+    private var path: String { "/moves/\(owner.merchant)/\(owner.isLive ? "live" : "test")" }
+
     /// - Parameter version: of the endpoint here, for a shop without an old one.
     public func registering(_ names: Move.Relay.Names, origin: String, version: String?)
         -> SourceWrite
     {
-        let mode = owner.isLive ? "live" : "test"
         let needed = RelayedEvent.neededTypes.filter { !names.events.contains($0) }
         let events = names.events.contains("*") ? ["*"] : names.events + needed
         let form: SourceWrite.Form = [
-            ("url", "\(origin)/moves/\(owner.merchant)/\(mode)"),
+            ("url", origin + path),
             ("description", "Sunny passes these events on to the shop."),
             ("api_version", names.old == nil ? version : self[names.old]["api_version"].text),
             (Marker.parameter, Marker(owner).value),
+            ("metadata[\(Self.oldKey)]", names.old), ("metadata[\(Self.hereKey)]", "\(names.here)"),
         ]
         return SourceWrite(
             .register, "\(names.here)", form + events.map { ("enabled_events[]", $0) })

@@ -80,6 +80,8 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
     // Of a way back.
     case periodEnded = "period_ended"
     case changedHere = "changed_here"
+    // Of the gateway's endpoint at Stripe.
+    case notRelaying = "not_relaying"
 
     public var text: String {
         switch self {
@@ -98,7 +100,7 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
         case .renewsSoon: "A subscription renews within two hours."
         case .openInvoice: "An invoice is open, or a draft."
         case .pendingItem: "An invoice item is pending."
-        case .unansweredCall: "A recent request may still act at Stripe. Try again in ten minutes."
+        case .unansweredCall: "The shop may still repeat a recent request. Try again in 24 hours."
         case .refusedByStripe: "Stripe has refused the change."
         case .notCopied: "It has not been copied."
         case .listening: "It gets subscription events, and would report false cancellations."
@@ -107,6 +109,7 @@ public enum StayReason: String, CaseIterable, Sendable, BinaryCodable {
         case .billedLater: "Stripe has billed time after its end. Sunny bills from the end of that."
         case .periodEnded: "Its period at Stripe has ended."
         case .changedHere: "It has changes here that cannot be carried back."
+        case .notRelaying: "Stripe's events do not reach the shop. Run the cut-over again."
         }
     }
 }

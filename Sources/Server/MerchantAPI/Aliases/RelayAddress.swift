@@ -3,13 +3,19 @@ import Primitives
 import Requests
 
 /// The path at which Stripe sends a moving merchant's events: `/moves/acct_…/test` or `…/live`.
-struct RelayAddress {
+package struct RelayAddress {
     static let prefix = "/moves/"
     static let template = "/moves/:account/:mode"
     /// A time and a signature for each of a few secrets.
     fileprivate static let signatureByteCountMax = 1000
 
     let asker: MerchantAsker
+
+    /// The bound of an event's body; nil for another path. Stripe indents its events, and one about
+    /// a change of twenty items has them all twice.
+    package static func bodyByteCountMax(at path: String?) -> Int? {
+        path?.hasPrefix(prefix) == true ? 256 << 10 : nil
+    }
 
     init?(_ path: String) {
         let parts = path.split(separator: "/")

@@ -158,8 +158,8 @@ actor EdgeSession: LoopActor, EdgeReader {
         } catch {
             return refuse(id, error)
         }
-        guard head.isSound,
-            body.count <= (head.isUpload ? Upload.bodyByteCountMax : Self.smallByteCountMax)
+        let countMax = RelayAddress.bodyByteCountMax(at: head.path) ?? Self.smallByteCountMax
+        guard head.isSound, body.count <= (head.isUpload ? Upload.bodyByteCountMax : countMax)
         else { return refuse(id, .malformed) }
         guard begin(id, byteCount: body.count) else { return }
         report?.requestCount += 1

@@ -259,6 +259,12 @@ private final class MoveRun: @unchecked Sendable {
         }
         count("restored")
         try others.pass(days: 0)
+        try awaitRest()
+        try wait({ "Stripe's events reach no one" }) {
+            let old = stripe.call("GET", "webhook_endpoints/\(shop.oldEndpoint)")
+            let relay = try shop.client.get("/v1/moves/current")["relay"]
+            return old["status"] == "enabled" || relay?["status"]?.text == "on"
+        }
     }
 
     private func readAudit() throws {
