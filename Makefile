@@ -421,6 +421,11 @@ bench-cards: build setup ## Measure the import and the export of a million cards
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_cards.py $(ARGS)
 
+.PHONY: bench-move
+bench-move: build setup ## Measure the copy of 100,000 customers from the simulated Stripe.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_move.py $(ARGS)
+
 .PHONY: bench-firewall
 bench-firewall: build setup ## Measure the firewall's cost, its errors, and payments beside floods.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \

@@ -76,6 +76,23 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         #expect(move.periods.isEmpty && move.reasons == [.resumedAtStripe])
     }
 
+    @Test(
+        "an end that is undone at Stripe stays for one who has canceled", arguments: [false, true])
+    func resumedAfterCancellation(isAtOnce: Bool) throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        if isAtOnce {
+            try move.world.cancel(move.id)
+        } else {
+            try move.world.update(move.id) { $0.cancelsAtPeriodEnd = true }
+        }
+        move.there[0].isEnding = false
+        try move.advance()
+        try move.reach("2026-05-01")
+        #expect(move.there[0].ended == may.start && move.here.status.ended != nil)
+        #expect(move.periods.isEmpty)
+    }
+
     @Test("a cancellation at Stripe cancels here, with its event")
     func canceled() throws {
         let move = try MovingWorld()
@@ -193,6 +210,13 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         #expect(try event("updated", ["description": .null]).hiddenCancellation == nil)
         #expect(try event("updated", ["metadata": added]).hiddenCancellation == may.start)
         #expect(try event("updated", ["cancel_at_period_end": false]).hiddenCancellation != nil)
+        let summary: JSONValue = [
+            "type": "entitlements.active_entitlement_summary.updated", "livemode": false,
+            "data": ["object": ["customer": "cus_1"]],
+        ]
+        let revoked = try #require(RelayedEvent(summary, of: move.world.owner))
+        #expect(!revoked.passes(customerHasMoved: true, custody: nil))
+        #expect(revoked.passes(customerHasMoved: false, custody: nil))
         move.there[0].ended = may.start
         #expect(try !event("deleted").passes(customerHasMoved: false, custody: .source))
         move.there[0].ended = move.world.now

@@ -148,6 +148,8 @@ def test_each_period_is_billed_once_and_the_shop_hears_only_true_ends(move: Move
     move.stripe.post(f"subscriptions/{resumed['id']}", cancel_at_period_end=False)
     eventually(lambda: move.here(ended)["status"] == "canceled")
     eventually(lambda: move.findings().get(resumed["id"]) == "resumed_at_stripe")
+    refused = move.shop.send("DELETE", f"customers/{resumed['customer']}")
+    assert refused.json["error"]["code"] == "billed_at_stripe"
 
     move.advance(days=32)
     eventually(lambda: (move.periods(plain), move.periods(trial)) == ((1, 1), (1, 1)), within=40)
@@ -235,10 +237,11 @@ def test_requests_and_events_of_a_customer_at_stripe_pass_through(move: Move) ->
 
 def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:
     noted, ending, ended, larger = all_four = [move.stripe.subscribe() for _ in range(4)]
-    customer = f"customers/{noted['customer']}"
+    customer, gone = f"customers/{noted['customer']}", move.stripe.subscribe()
     move.stripe.post(f"{customer}/balance_transactions", amount=-700, currency="usd")
     move.copy()
-    move.cut_over(*all_four)
+    move.cut_over(*all_four, gone)
+    move.shop.call("DELETE", f"customers/{gone['customer']}")
 
     def resize(quantity: int) -> None:
         items = [{"id": larger["items"]["data"][0]["id"], "quantity": quantity}]
@@ -257,7 +260,7 @@ def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:
     assert (back["name"], back["balance"], back["address"]["city"]) == ("Grace", -250, "Bonn")
     assert (there["metadata"], there["description"]) == ({"seat": "1"}, "Team")
     assert [move.there(one)["cancel_at_period_end"] for one in (noted, ending)] == [False, True]
-    assert move.there(ended)["status"] == "canceled"
+    assert [move.there(one)["status"] for one in (ended, gone)] == ["canceled"] * 2
 
     resize(1)
     assert (move.run("back")["status"], move.findings()) == ("done", {})
@@ -265,4 +268,5 @@ def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:
     assert move.shop.get("moves/current")["relay"]["status"] == "off"
     move.advance(days=32)
     eventually(lambda: [move.periods(one) for one in all_four] == [(2, 0), (1, 0), (1, 0), (2, 0)])
-    assert move.shop.all("invoices") == [] and move.deleted() == [ended["id"]]
+    assert move.shop.all("invoices") == []
+    assert move.deleted() == sorted([ended["id"], gone["id"]])

@@ -100,6 +100,23 @@ import Treasury
         #expect(try verdicts(judge(), object, payment()) == [expected, expected])
     }
 
+    @Test("a handover stays for its customer's sake, and keeps that only for the period")
+    func handover() throws {
+        let customer = Customer(
+            id: CustomerID(stem: id.stem), merchant: Samples.merchant, isLive: false,
+            created: Samples.now.advanced(byMilliseconds: -1000 * CivilDay.milliseconds),
+            details: Customer.Details())
+        let record = Handover(
+            customer: customer.id, owner: customer.header.owner, created: Samples.now)
+        var object = try #require(AgingObject(key(192, "h"), .record(.handover(record))))
+        let old = try #require(AgingObject(key(10, "c"), .record(.customer(customer))))
+        let days: [DataKind: Int] = [.payments: 540, .customers: 540]
+        #expect(verdicts(judge(days), object) == [.remove])
+        object.outlastsPeriods = true
+        #expect(verdicts(judge(days, onDay: 1), object, old) == [.keep, .keep])
+        #expect(verdicts(judge(days), object, old) == [.keep, .remove])
+    }
+
     @Test("a customer goes only by its own period, and only where its payments would show")
     func customers() throws {
         let customer = Customer(

@@ -97,6 +97,12 @@ import WebWire
         "a subscription that would be billed otherwise stays, and no finding has a value",
         arguments: [
             (#""automatic_tax": {"enabled": true}"#, Stay(.unsupported, "automatic_tax")),
+            (
+                """
+                "discounts": [{"id": "di_1", "start": 100, "source": {"coupon": {"id": "A",
+                "created": 1, "duration": "once", "amount_off": 5, "currency": "eur"}}}]
+                """, Stay(.unsupported, "currency_options")
+            ),
             (#""collection_method": "send_invoice""#, Stay(.unsupported, "collection_method")),
             (#""schedule": "sub_sched_1""#, Stay(.unsupported, "schedule")),
             (#""application_fee_percent": 2.5"#, Stay(.connect, "application_fee_percent")),

@@ -103,8 +103,11 @@ struct HandoverRun: Sendable {
             )
         }
         for id in candidates {
-            guard let handover: Handover = await replica.stored(id.stem),
-                let billing = await replica.customer(id)?.details?.billing, isInShare(id, billing)
+            guard let handover: Handover = await replica.stored(id.stem) else { continue }
+            // The promises of a customer that was deleted here go back too.
+            let empty = goal == .back && !handover.promises.isEmpty ? CustomerBilling() : nil
+            guard let billing = await replica.customer(id)?.details?.billing ?? empty,
+                isInShare(id, billing)
             else { continue }
             let open = await subscriptions(of: billing)
             let isDone =

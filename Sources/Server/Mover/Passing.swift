@@ -17,9 +17,10 @@ struct Passing {
 
     private var replica: Replica<GatewayMachine> { source.shard.replica }
 
-    /// A request that adds to one of these would act twice if it were repeated here.
+    /// A request that adds to one of these would act twice if it were repeated here. On a session's
+    /// page, the payer may yet subscribe or cancel.
     private static let collections = [
-        "/balance_transactions", "/invoiceitems", "/invoices", "/subscriptions",
+        "/balance_transactions", "/invoiceitems", "/invoices", "/sessions", "/subscriptions",
     ]
 
     func reply() async -> QueryReply {

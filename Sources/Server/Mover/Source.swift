@@ -138,6 +138,12 @@ actor Source: LoopActor {
             changed = facts.compactMap {
                 if case .recordChanged(let one, _) = $0 { one } else { nil }
             }
+            // A merchant chooses some of its ids at Stripe, and may find two with one digest.
+            for record in changed {
+                guard let id = record.id, await shard.replica.record(id)?.owner ?? owner != owner
+                else { continue }
+                (facts, stay) = ([], Stay(.idTaken, "id"))
+            }
             return isDry || facts.isEmpty ? [] : lanes + changed.map { Lane(of: $0) }
         } _: {
             if facts.isEmpty || isDry { return !shard.hasEnded }

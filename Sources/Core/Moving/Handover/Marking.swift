@@ -63,7 +63,7 @@ public struct Marking {
         return sides.isSoon(period.end) ? .renewsSoon : nil
     }
 
-    private func mark(_ one: SourceSide.Subscription) -> SourceWrite {
+    func mark(_ one: SourceSide.Subscription) -> SourceWrite {
         SourceWrite(
             .mark, one.foreign,
             [("cancel_at_period_end", "true"), (Marker.parameter, sides.marker.value)])

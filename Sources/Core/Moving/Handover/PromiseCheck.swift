@@ -11,6 +11,7 @@ import WebWire
 ///     | ending with the same period        | waits                                          |
 ///     | ending with another period         | is promised until the end of that              |
 ///     | marked, and canceled earlier       | is canceled, with its event                    |
+///     | going on, but canceled here        | is marked again                                |
 ///     | no marker                          | `source` again                                 |
 ///     | nothing, or a stale marker         | waits                                          |
 struct PromiseCheck {
@@ -18,6 +19,9 @@ struct PromiseCheck {
 
     /// Nil if all promises stand.
     var step: HandoverStep? {
+        let revived = sides.handover.promises.compactMap { sides.there($0.subscription) }
+            .filter(isRevived)
+        guard revived.isEmpty else { return .write(revived.map(Marking(sides).mark)) }
         var (change, kept) = (HandoverChange(sides), [Handover.Promise]())
         for promise in sides.handover.promises {
             // Retention has removed one that was canceled.
@@ -33,6 +37,14 @@ struct PromiseCheck {
         guard kept != sides.handover.promises || !change.move.handed.isEmpty else { return nil }
         change.rest(with: kept, isAtSource: false)
         return .commit(change)
+    }
+
+    /// Whether Stripe would charge a customer who has canceled here.
+    private func isRevived(_ there: SourceSide.Subscription) -> Bool {
+        guard let here = sides.here[there.id], !there.hasEnded, !sides.marker.ends(there.json)
+        else { return false }
+        return here.status.ended != nil
+            || here.cancellation != nil && there.json["cancel_at_period_end"] != true
     }
 
     private func check(

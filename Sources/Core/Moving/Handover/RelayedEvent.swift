@@ -25,9 +25,10 @@ public struct RelayedEvent: Sendable {
         (object, previous) = (event["data"]["object"], event["data"]["previous_attributes"])
     }
 
-    /// The customer whose own record, card or subscription it is about.
+    /// The customer whose own record, card, subscription or entitlements it is about.
     public var customer: String? {
-        guard type.hasPrefix("customer.") || type.hasPrefix("payment_method.") else { return nil }
+        guard ["customer.", "payment_method.", "entitlements."].contains(where: type.hasPrefix)
+        else { return nil }
         guard object["object"] != "customer" else { return object["id"].text }
         return object["customer"].text ?? previous["customer"].text
     }
@@ -58,7 +59,12 @@ public struct RelayedEvent: Sendable {
         guard type == "customer.subscription.updated", marker.ends(object) else { return nil }
         if isEcho, let planned = Timestamp(source: previous["cancel_at"].integer) { return planned }
         let isNewlyEnding = previous["cancel_at_period_end"] == false
-        return isEcho == isNewlyEnding ? nil : Timestamp(source: object.periodSeconds("end"))
+        // On a portal page that was opened before the mark, only the payer's reason is new.
+        let hasNewReason =
+            previous["cancellation_details"] != .null
+            && object["cancellation_details"]["feedback"] != .null
+        return isEcho == isNewlyEnding && !hasNewReason
+            ? nil : Timestamp(source: object.periodSeconds("end"))
     }
 
     /// Whether the shop gets it.

@@ -32,7 +32,11 @@ public struct Returning {
 
     /// The reason for the customer to stay here.
     public var obstacle: Stay? {
-        guard let details = sides.customer.details else { return Stay(.deletedHere) }
+        guard let details = sides.customer.details else {
+            // Its deletion goes back as the end of its subscriptions.
+            let endedCount = pairs.count { $0.here.status.ended != nil }
+            return endedCount == max(1, sides.handover.promises.count) ? nil : Stay(.deletedHere)
+        }
         guard let theirs = sides.source.details, pairs.count == sides.handover.promises.count else {
             return sides.source.obstacle ?? Stay(.unreadable)
         }

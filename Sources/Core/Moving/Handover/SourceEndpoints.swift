@@ -31,7 +31,9 @@ public struct SourceEndpoints: Sendable {
             let events = one["enabled_events"].elements.compactMap(\.text)
             return one["status"] == "enabled" && !Marker(owner).isOn(one) && one["id"].text != old
                 && one["url"].text?.contains("/notices/\(link)") != true
-                && events.contains { $0 == "*" || $0.hasPrefix("customer.subscription.") }
+                && events.contains {
+                    ["*", "customer.subscription.", "entitlements."].contains(where: $0.hasPrefix)
+                }
         }.compactMap { $0["id"].text }
     }
 

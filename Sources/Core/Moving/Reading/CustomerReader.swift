@@ -61,7 +61,10 @@ public struct CustomerReader: Sendable {
         details.billing.customFields = settings.json["custom_fields"].elements.map {
             MetadataEntry(key: $0["name"].text ?? "", value: $0["value"].text ?? "")
         }
-        if fields.has("discount") { details.billing.discount = try discount(fields["discount"]) }
+        if fields.has("discount") {
+            details.billing.discount = try discount(
+                fields["discount"], in: details.billing.currency)
+        }
         let taxIDs = json["tax_ids"]["data"].elements
         guard taxIDs.count <= CustomerTaxID.countMax, !fields["tax_ids"].has("has_more") else {
             throw Stay(.tooLarge, "tax_ids")
@@ -80,10 +83,15 @@ public struct CustomerReader: Sendable {
         return read
     }
 
-    private func discount(_ fields: SourceFields) throws(Stay) -> Discount {
+    private func discount(_ fields: SourceFields, in currency: Currency?) throws(Stay) -> Discount {
         // The coupon may be deleted, and its id taken by another, so the catalog's does not serve.
         let coupon = try CatalogReader(stems).coupon(fields.json["source"]["coupon"])
         try MerchantRecord.coupon(coupon).requireNoCardNumber()
+        // Stripe has an amount in this currency too, which the discount does not show.
+        if case .amount(let money) = coupon.reduction, money.currency != currency ?? money.currency
+        {
+            throw Stay(.unsupported, "currency_options")
+        }
         var discount = Discount(
             id: stems.id(try fields.id()), coupon: coupon, customer: customer,
             start: try fields.time("start"))
@@ -218,7 +226,8 @@ public struct CustomerReader: Sendable {
         let known = types.filter { Instrument.Kind(name: $0) != nil }
         one.methodTypes = known.isEmpty ? nil : known
         for json in fields.json["discounts"].elements {
-            one.discounts.append(try discount(SourceFields(json)))
+            one.discounts.append(
+                try discount(SourceFields(json), in: fields.has("ended_at") ? nil : one.currency))
         }
         one.taxRates = try taxRates(fields["default_tax_rates"])
         (one.description, one.metadata) = (fields.text("description"), try fields.metadata())

@@ -78,7 +78,12 @@ package struct DeleteCustomer: RecordCommand {
     package func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let deleted = try await EditRecord(edit: .deleteCustomer(id)).next(in: context).record
         let billing = await context.customer(id)?.details?.billing
-        if billing?.isAtSource == true, !isMirrored { throw .object(.move(.billedAtStripe)) }
+        var isAtSource = billing?.isAtSource == true
+        for id in billing?.subscriptions ?? [] where id.stem.text.hasSuffix(Alias.mark) {
+            let one: Subscription? = await context.replica.stored(id.stem)
+            if one?.custody == .source { isAtSource = true }
+        }
+        if isAtSource, !isMirrored { throw .object(.move(.billedAtStripe)) }
         if await context.replica.isHeld([id.stem], of: context.merchant) {
             throw .object(.privacy(.legalHold))
         }

@@ -34,6 +34,8 @@ package struct AgingObject: Sendable {
     package var party: CustomerID?
     /// The invoice that an unpaid payment is for. The payment is open as long as that.
     package var claim: InvoiceID?
+    /// Whether it stays for its customer's sake, without keeping that customer.
+    package var outlastsPeriods = false
     var lane = Lane.treasury
     var mailbox: PaymentID?
     /// Grows with the number of its rows.

@@ -46,6 +46,7 @@ package struct RetentionJudge: Sendable {
         var verdict: Verdict =
             ended.contains(.payments)
             ? .remove : object.erasedBy.contains(where: ended.contains) ? .erase : .keep
+        if object.outlastsPeriods { verdict = .keep }
         if let obstacle = obstacle(to: object) {
             (verdict, ended) = (verdict == .keep ? .keep : obstacle, [])
         }

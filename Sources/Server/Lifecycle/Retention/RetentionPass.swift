@@ -116,6 +116,10 @@ actor RetentionPass: LoopActor {
         {
             object.party = invoice.customer
         }
+        if object.key.kind == AggregateKind(.handover), let stem = object.uses.first {
+            // Without it, the next copy would book Stripe's balance again.
+            object.outlastsPeriods = await replica.customer(CustomerID(stem: stem))?.details != nil
+        }
         guard object.endsWithAccount || object.party != nil else { return }
         let closed = await replica.account(object.owner.merchant)?.closed
         guard let party = object.party else { return object.lastUsed = closed ?? object.lastUsed }
