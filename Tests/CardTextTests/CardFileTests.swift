@@ -108,6 +108,8 @@ extension ReadRow {
             ("c,m,\(visa),9,1999,", "exp_year_malformed"), ("c,m,\(visa),9", "exp_year_missing"),
             ("c,m,\(visa),9,31,a,b", "row_extra_fields"),
             ("c,m\(visa)7,\(visa),9,31,", "method_holds_number"),
+            ("c,4539148803436467,\(visa),9,31,", "method_holds_number"),
+            ("'4539148803436467,m,\(visa),9,31,", "customer_holds_number"),
             ("c,m,\(visa),9,31,was 5555 5555 5555 4444", "description_holds_number"),
             ("c,m,\(visa),9,31," + String(repeating: "a", count: 5001), "description_too_long"),
         ])
@@ -116,11 +118,14 @@ extension ReadRow {
         #expect(rows.map(\.summary) == ["2 \(code)", "c m \(visa) 9/2031"])
     }
 
-    @Test("a network's id may look like a card of 15 digits, and like no longer one")
+    @Test("a network's id may look like another brand's card of 15 digits, and like no other")
     func networkIDs() throws {
-        let lines = ["378282246310005", "5555555555554444"].map { "c,\(visa),0931,\($0)\n" }
+        let amex = "378282246310005"
+        let lines = [(visa, amex), (visa, "5555555555554444"), (amex, "371449635398431")]
+            .map { "c,\($0.0),0931,\($0.1)\n" }
         let rows = try read(("customer,number,expiry,network_id\n" + lines.joined()).utf8)
-        #expect(rows.map(\.summary) == ["c - \(visa) 9/2031", "3 network_id_holds_number"])
+        let refused = ["3 network_id_holds_number", "4 network_id_holds_number"]
+        #expect(rows.map(\.summary) == ["c - \(visa) 9/2031"] + refused)
     }
 
     @Test("live mode refuses test cards, and long numbers that a spreadsheet has ended with zeros")

@@ -27,8 +27,10 @@ struct CustomerScanner {
                 parsed["cards"] == .null || parsed["cards"] == .array(parsed["cards"].elements)
             else { throw malformed }
             customer = []
+            let metadata = Self.metadata(of: parsed)
             for card in parsed["cards"].elements {
                 var cells = Self.cells(card, of: parsed)
+                cells.metadata = metadata
                 for column in omitted { cells[column] = nil }
                 cardCount += 1
                 rows.append(rules.read(cells, line: cardCount))
@@ -84,11 +86,14 @@ struct CustomerScanner {
                 heading.hasPrefix("card.") ? card[String(heading.dropFirst(5))] : customer[heading]
             cells[column] = text(value.elements.first ?? value)
         }
+        return cells
+    }
+
+    private static func metadata(of customer: JSONValue) -> Metadata {
         var metadata: [String: String] = [:]
         for member in customer["metadata"].members { metadata[member.name] = text(member.value) }
-        cells.metadata = metadata.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }
+        return metadata.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }
             .map { MetadataEntry(key: $0.key, value: $0.value) }
-        return cells
     }
 
     private static func text(_ value: JSONValue) -> String? {

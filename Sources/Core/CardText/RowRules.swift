@@ -113,7 +113,11 @@ struct RowRules {
             }
         }
         for (column, countMax, name) in keptTexts {
-            if let text = cells[column] { try check(text, column, countMax, name) }
+            guard let text = cells[column] else { continue }
+            // Beside a card, an id of digits may be a column of other cards, or the real number of
+            // a token that looks like one. The mapping file would show it.
+            let hasLetter = text.utf8.contains { (byte: UInt8) in (byte | 32) &- 97 < 26 }
+            try check(text, column, countMax, hasLetter || cells[.number] == nil ? name : "")
         }
         guard cells.metadata.isWithinLimits else { throw RowFault(nil, .tooLong) }
         for entry in cells.metadata {
@@ -128,7 +132,8 @@ struct RowRules {
         let text = try cells.required(.number)
         // A spreadsheet keeps 15 digits. Of 16, the check digit shows the loss; of more, one in ten
         // would pass as another card.
-        let lost = text.utf8.filter { $0 &- 48 < 10 }.dropFirst(15)
+        let digits = text.utf8.filter { $0 &- 48 < 10 }
+        let lost = digits.dropFirst(15)
         let isCut = cells.isFromCSV && !lost.isEmpty && lost.allSatisfy { $0 == 48 }
         let number: CardNumber
         do { number = try CardNumber(text.utf8) } catch {
@@ -144,9 +149,12 @@ struct RowRules {
         try Self.checkTexts(cells) { number.isWritten(in: $0) }
         let first = try cells.code(.networkID)?.split { " ,;|[]\"'".contains($0) }.first
         if let first {
-            // The schemes' ids have up to 15 digits, and may then pass for a card number.
-            let other = first.utf8.count > 15 ? try? CardNumber(first.utf8) : nil
-            guard !number.isWritten(in: first), other?.brand ?? .unknown == .unknown else {
+            // The schemes' ids have up to 15 digits, and may then pass for a number of another
+            // brand or length. A card's former number has its brand and length.
+            let brand = (try? CardNumber(first.utf8))?.brand ?? .unknown
+            let isAlike = brand == number.brand && first.utf8.count == digits.count
+            let isCard = brand != .unknown && (isAlike || first.utf8.count > 15)
+            guard !isCard, !number.isWritten(in: first) else {
                 throw RowFault(.networkID, .holdsNumber)
             }
             guard Self.isPrintable(first.utf8, countMax: Self.networkIDCountMax) else {
