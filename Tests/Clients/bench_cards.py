@@ -7,6 +7,7 @@ Each card has a customer of its own. Ids begin with their time, as Stripe's do.
 
 import argparse
 import asyncio
+import itertools
 import json
 import random
 import string
@@ -24,6 +25,8 @@ from test_card_files import Shop, exports_on
 
 LETTERS = string.digits + string.ascii_uppercase + string.ascii_lowercase
 WAIT_SECONDS_MAX = 7200
+# The text of a whole file would take a gigabyte.
+BATCH_ROWS = 10_000
 
 
 def rows(count: int, has_random_ids: bool) -> Iterator[dict[str, str]]:
@@ -39,7 +42,7 @@ def rows(count: int, has_random_ids: bool) -> Iterator[dict[str, str]]:
             "card.number": chance.choice(numbers),
             "card.address_line1": f"{chance.randrange(200)} Main Street",
             "card.address_country": "US",
-            "card.transaction_ids": f"{chance.randrange(10**15):015}",
+            "card.transaction_ids": f"{chance.randrange(10**14):015}",
             "default_source": f"pm_1{stem}",
         }
 
@@ -55,16 +58,18 @@ async def timed(name: str, shop: Shop, *arguments: object) -> Any:
 async def play(shop: Shop, gpg: Gpg, options: argparse.Namespace) -> None:
     demo, count, file = shop.demo, options.cards, shop.folder / "cards.gpg"
     operate(demo, "merchants", "update", shop.id, "--key-requests", 60_000)
+    # After the import, the owner's sign-in may be too old for an approval.
+    fingerprint, receiver = gpg.new_key()
+    shop.approve(fingerprint)
     encrypting = gpg.encrypting(shop.cards("key", "create")["public_key"])
-    gpg.run("--output", file, *encrypting, given=stripe_cards(rows(count, options.random_ids)))
+    made, starts = rows(count, options.random_ids), range(0, count, BATCH_ROWS)
+    parts = (stripe_cards(itertools.islice(made, BATCH_ROWS), header=it == 0) for it in starts)
+    gpg.run("--output", file, *encrypting, given=b"".join(parts))
     await measure("warming up", demo, [shop.key], asyncio.sleep(options.alone / 3))
     await measure("payments alone", demo, [shop.key], asyncio.sleep(options.alone))
     report = await timed("import", shop, "import", file, "--mapping", shop.folder / "ids.csv")
     assert report["created"] == count, report
-    fingerprint, receiver = gpg.new_key()
-    with exports_on(demo):
-        shop.approve(fingerprint)
-        await timed("export", shop, *shop.exporting(receiver))
+    await timed("export", shop, *shop.exporting(receiver))
     assert gpg.run("--decrypt", shop.folder / "out/cards.csv.gpg").count(b"\n") == count + 1
 
 
@@ -80,7 +85,9 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder, Gpg() as gpg:
         demo = Demo(Path(folder) / "demo", nodes=options.nodes)
         try:
-            asyncio.run(play(Shop(demo.start(), Path(folder)), gpg, options))
+            shop = Shop(demo.start(), Path(folder))
+            with exports_on(demo):
+                asyncio.run(play(shop, gpg, options))
         finally:
             run("demo", "stop", "--dir", demo.folder, timeout=300)
 

@@ -12,13 +12,37 @@ struct ExportPages: Sendable {
     let shard: ShardGateway
     let owner: MerchantMode
 
-    /// A page ends behind this size, well within a frame between nodes.
-    private static let byteCountMax = 1 << 20
+    /// The methods of one read. Payments wait behind it for the reading thread, some milliseconds.
+    private static let portionRowCount = 100
+    /// Each page costs a call of the command, and a round of heartbeats.
+    private static let portionCountMax = 10
+    /// A portion and a page end behind this size. Twice that is well within a frame between nodes.
+    private static let byteCountMax = 512 << 10
+
+    private typealias Portion = (page: ExportPage, byteCount: Int)
 
     /// Nil when the node ends.
     func page(of part: ExportPart, after last: String?) async -> ExportPage? {
+        let creditor = CommandContext(shard, of: owner).offer.creditor
+        var (page, byteCount) = (ExportPage(), 0)
+        page.next = last ?? owner.slotText
+        for _ in 0..<Self.portionCountMax {
+            guard let after = page.next, byteCount < Self.byteCountMax else { break }
+            guard let more = await portion(of: part, after: after, creditor) else { return nil }
+            page.rows += more.page.rows
+            page.leftOut += more.page.leftOut
+            page.next = more.page.next
+            byteCount += more.byteCount
+        }
+        return page
+    }
+
+    private func portion(of part: ExportPart, after last: String, _ creditor: Creditor?) async
+        -> Portion?
+    {
         let (replica, owner, start) = (shard.replica, owner, owner.slotText)
-        let read = await replica.page(.method, after: last ?? start) { rows, next in
+        let read = await replica.page(.method, after: last, limit: Self.portionRowCount) {
+            rows, next in
             let own = rows.compactMap(\.method).filter {
                 $0.header.owner == owner && $0.customer != nil
                     && ($0.instrument.kind == .sepaDebit) == (part == .mandates)
@@ -29,19 +53,19 @@ struct ExportPages: Sendable {
         let customers = methods.compactMap { $0.customer?.stem }
         let marked = (customers + methods.map(\.id.stem)).filter { $0.text.hasSuffix(Alias.mark) }
         let ids = customers.map { RecordID(.customer, $0) } + marked.map { RecordID(.alias, $0) }
-        let (group, creditor) = (replica.group, CommandContext(shard, of: owner).offer.creditor)
-        return await replica.read(ids.map { .record($0, in: group) }) { rows in
-            var page = Self.page(of: methods, creditor: creditor) { id in
+        let group = replica.group
+        return await replica.read(ids.map { .record($0, in: group) }) { rows -> Portion in
+            var portion = Self.portion(of: methods, creditor: creditor) { id in
                 rows[.record(id, in: group)]?.record.flatMap { $0.owner == owner ? $0 : nil }
             }
-            page.next = page.next ?? next
-            return page
+            portion.page.next = portion.page.next ?? next
+            return portion
         }
     }
 
-    private static func page(
+    private static func portion(
         of methods: [PaymentMethod], creditor: Creditor?, _ record: (RecordID) -> MerchantRecord?
-    ) -> ExportPage {
+    ) -> Portion {
         func foreign(_ stem: IdentifierStem) -> String? {
             record(RecordID(.alias, stem)).flatMap { Alias(record: $0) }?.foreign
         }
@@ -70,7 +94,7 @@ struct ExportPages: Sendable {
                 break
             }
         }
-        return page
+        return (page, byteCount)
     }
 
     private static func kind(

@@ -163,16 +163,18 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     /// The next aggregates behind an id, hidden ones too and in no order, as the reading thread
     /// turns them into `Output`. It also gets the id for the next page; nil at the end. Nil when
     /// the node ends. Loop only.
+    ///
+    /// - Parameter limit: of stored rows, 1 to `AggregateQuery.limitMax`.
     public func page<Output: Sendable>(
-        _ kind: AggregateKind, after last: String?,
+        _ kind: AggregateKind, after last: String?, limit: Int = AggregateQuery.limitMax,
         _ transform: @escaping @Sendable ([Machine.Aggregate], _ next: String?) -> Output
     ) async -> Output? {
         let (store, group, decoder) = (host.store, group, table.decoder)
         return await readAside {
             let waiting = newerStates(of: kind)
             return {
-                let rows = try store.scan(group: group, kind: kind, after: last)
-                let end = rows.count == AggregateQuery.limitMax ? rows.last?.key.id : nil
+                let rows = try store.scan(group: group, kind: kind, after: last, limit: limit)
+                let end = rows.count == limit ? rows.last?.key.id : nil
                 let newer = waiting.filter { key, _ in
                     key.id > last ?? "" && key.id <= end ?? key.id
                 }

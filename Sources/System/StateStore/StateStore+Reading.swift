@@ -59,13 +59,14 @@ extension StateStore {
         }
     }
 
-    /// All aggregates of a kind by the bytes of their ids: the first `limitMax` of them that come
+    /// All aggregates of a kind by the bytes of their ids: the first `limit` of them that come
     /// after `after`.
     public func scan(
-        group: GroupID, kind: AggregateKind, after: String? = nil
+        group: GroupID, kind: AggregateKind, after: String? = nil,
+        limit: Int = AggregateQuery.limitMax
     ) throws(StateStoreError) -> [AggregateRow] {
         let range = RowPage.Range.kind(kind, after: after, isOpenOnly: false)
-        return try read("scan rows", range, of: group, limit: .max)
+        return try read("scan rows", range, of: group, limit: limit)
     }
 
     /// Aggregates with unfinished outbox work, by the bytes of their ids: the first `limit` of them

@@ -13,7 +13,7 @@ extension GatewayMachine {
         ]
     ) { kind, owner in
         switch kind {
-        case .idempotency: false
+        case .idempotency, AggregateKind(RecordKind.alias): false
         // Only a customer's methods are listed.
         case .method: !owner.hasSuffix(":live") && !owner.hasSuffix(":test")
         default: true
