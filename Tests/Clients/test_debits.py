@@ -107,6 +107,10 @@ def test_an_imported_mandate_names_its_former_creditor_once(bank: Demo, tmp_path
         play(bank, orders[0], "pay")
         awaited(shop, payment.id, "succeeded")
         assert_valid(orders[0])
+    # Rows without an id: each mandate of an account has a method of its own.
+    twins = "".join(f"\n{ids['customer']},,Zoë Müller,{IBAN},OLD-{it}" for it in (8, 9, 8))
+    lines = imported((header + twins).encode(), "--signed-on", "2021-03-04")
+    assert [it["outcome"] for it in lines] == ["created", "created", "unchanged"]
 
 
 def test_an_order_is_the_one_that_sepaxml_writes(bank: Demo) -> None:

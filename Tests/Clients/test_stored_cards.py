@@ -356,6 +356,9 @@ def test_a_files_number_joins_its_card(
     assert v1.payment_methods.retrieve(named.id).card.fingerprint == named.card.fingerprint
     act(own, "remove", at_processor[1])
     assert charge(v1, named).status == "succeeded"
+    for method in (named, single):
+        v1.payment_methods.detach(method.id)
+    assert [it["reason"] for it in imported(content)[1:3]] == ["deleted", "deleted"]
 
 
 def test_a_closed_merchants_cards_go_after_a_week(shop: ProcessorDemo, shared: Processor) -> None:

@@ -191,6 +191,26 @@ import Testing
         #expect(joined.replacing(copied.erased).sealedCard == [])
     }
 
+    @Test("a mandate is not signed in the future, and not taken for its method's other one")
+    func signatures() throws {
+        let account = try IBAN("DE89370400440532013000".utf8).facts(fingerprint: "f")
+        let bare = method(.regional(.sepaDebit(account)))
+        func store(_ reference: String, _ signed: CivilDay, on found: PaymentMethod?) throws
+            -> RowVerdict
+        {
+            let kind = FileRow.Kind.debit(reference: reference, signed: signed, creditor: nil)
+            let row = FileRow(line: 2, customer: "cus_1", kind: kind)
+            return try RowVerdict.decide(row, as: bare, found: found, hasSameNumber: true)
+        }
+        let tomorrow = CivilDay(Samples.now).advanced(by: 1)
+        #expect(throws: RowRefusal.needsMandateDate) {
+            try store("A", tomorrow.advanced(by: 1), on: nil)
+        }
+        let first = try store("A", tomorrow, on: nil).method
+        #expect(try store("A", tomorrow, on: first) == .keep(first))
+        #expect(throws: RowRefusal.otherMandate) { try store("B", tomorrow, on: first) }
+    }
+
     @Test("imported ids of one time sort together") func order() {
         let ids = ["cus_NffrFeUfNV2Hib", "pm_1NfLiJLkdIwHu7ixUEgbFdYF"]
         let stems = ids.map { Cards.owner.stem(ofImported: $0).text }

@@ -76,6 +76,8 @@ package enum RowRefusal: String, Error, CaseIterable, Sendable, BinaryCodable {
     case idTaken = "id_taken"
     /// The method with this id has another number, brand or last digits.
     case otherNumber = "other_number"
+    /// The method with this id has a mandate with another reference.
+    case otherMandate = "other_mandate"
     /// Several of the customer's cards by reference fit.
     case ambiguous
     /// The method was detached or erased, or its customer deleted or erased.

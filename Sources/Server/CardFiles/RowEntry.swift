@@ -40,6 +40,12 @@ struct RowEntry: Sendable {
     }
 
     mutating func add(_ verdict: RowVerdict, of row: PlacedRow) async -> RowOutcome {
+        if row.method.alias == nil, await record(row.trail) == nil {
+            var trail = Alias(
+                stem: row.trail.stem, owner: owner, created: verdict.method.created, foreign: "")
+            trail.target = "\(verdict.method.id)"
+            store(.alias(trail), as: row.trail)
+        }
         switch verdict {
         case .create(let method):
             await addCustomer(of: row, with: method)

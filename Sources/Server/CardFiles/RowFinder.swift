@@ -29,6 +29,9 @@ struct PlacedRow: Sendable {
     let open: OpenRow
     var customer: RowTarget
     var method: RowTarget
+    /// An alias without a foreign id, for a method that has none of the file's. It leads the next
+    /// import to the method, which no search finds once it is detached, and it outlives the method.
+    let trail: RecordID
 }
 
 /// Finds the customers and methods of rows. Those that are new get derived ids, so that a second
@@ -40,6 +43,9 @@ struct RowFinder: Sendable {
     /// Nil until it is needed. Without such cards a row costs no search.
     private var mayHaveReferences: Bool?
 
+    /// The cards by reference that are read to find that out: a millisecond of the reading thread.
+    private static let lookCount = 100
+
     init(_ replica: Replica<GatewayMachine>, _ vault: any CardFileVault, of owner: MerchantMode) {
         (self.replica, self.vault, self.owner) = (replica, vault, owner)
     }
@@ -49,7 +55,7 @@ struct RowFinder: Sendable {
     >] {
         let named = rows.map { $0.map { name($0) } }
         let ids = named.compactMap { try? $0.get() }.flatMap {
-            $0.customer.records + $0.method.records
+            $0.customer.records + $0.method.records + [$0.trail]
         }
         await replica.prefetch(ids.map { .record($0, in: replica.group) })
         var placed: [Result<PlacedRow, RowRefusal>] = []
@@ -78,13 +84,12 @@ struct RowFinder: Sendable {
         let facts = [open.instrument.fingerprint, mandate, row.customer].joined(separator: "\n")
         let method =
             row.method.map { target($0, .method, prefixes: ["pm_", "card_", "src_"]) }
-            ?? RowTarget(
-                id: RecordID(
-                    .method,
-                    owner.stem(of: "file number:\(facts)")))
+            ?? RowTarget(id: RecordID(.method, owner.stem(of: "file number:\(facts)")))
+        // On the page of the method's alias, and without the mark of an imported id.
+        let stem = IdentifierStem(String(method.id.stem.text.dropLast()) + "0") ?? method.id.stem
         return PlacedRow(
             open: open, customer: target(row.customer, .customer, prefixes: ["cus_"]),
-            method: method)
+            method: method, trail: RecordID(.alias, stem))
     }
 
     private func target(_ id: String, _ kind: RecordKind, prefixes: [String]) -> RowTarget {
@@ -110,10 +115,10 @@ struct RowFinder: Sendable {
         row.customer = await resolved(named.customer)
         row.method = await resolved(named.method)
         for id in row.method.records where await replica.record(id) != nil { return row }
-        guard let card = row.open.instrument.card else { return row }
-        if let found = try await search(card, row) {
-            row.method = RowTarget(id: RecordID(.method, found.stem))
-        }
+        let trail: Alias? = await replica.stored(row.trail.stem)
+        var found = trail?.target.flatMap { PaymentMethodID($0) }
+        if found == nil, let card = row.open.instrument.card { found = try await search(card, row) }
+        if let found { row.method = RowTarget(id: RecordID(.method, found.stem)) }
         return row
     }
 
@@ -131,11 +136,15 @@ struct RowFinder: Sendable {
             }
         }
         guard await replica.record(row.customer.id) != nil else { return nil }
-        let list = objectOwner(
-            owner.merchant, isLive: owner.isLive, of: CustomerID(stem: row.customer.id.stem))
+        let customer = CustomerID(stem: row.customer.id.stem)
+        let list = objectOwner(owner.merchant, isLive: owner.isLive, of: customer)
         let query = AggregateQuery(
             group: replica.group, kind: .method, owner: list, limit: AggregateQuery.limitMax)
-        let fitting = await replica.list(query).compactMap(\.method).filter { method in
+        // The plain list would encode each of the import's unwritten methods, for each row.
+        let methods = await replica.list(
+            query, unwritten: { $0.method?.customer == customer || $0.method?.owner == .detached },
+            { $0.compactMap(\.method).filter { $0.customer == customer } })
+        let fitting = (methods ?? []).filter { method in
             guard let own = method.instrument.card, own.brand == card.brand,
                 own.lastFour == card.lastFour, method.reference != nil
             else { return false }
@@ -153,8 +162,8 @@ struct RowFinder: Sendable {
     private mutating func hasReferences() async -> Bool {
         if let mayHaveReferences { return mayHaveReferences }
         let (owner, start) = (owner, owner.slotText)
-        let found = await replica.page(AggregateKind(RecordKind.storedCard), after: start) {
-            rows, next in
+        let kind = AggregateKind(RecordKind.storedCard)
+        let found = await replica.page(kind, after: start, limit: Self.lookCount) { rows, next in
             next?.hasPrefix(start) == true || rows.contains { $0.record?.owner == owner }
         }
         mayHaveReferences = found

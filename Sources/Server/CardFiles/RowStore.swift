@@ -74,7 +74,8 @@ struct RowStore: Sendable {
         for row in rows {
             lanes.append(.customer(CustomerID(stem: row.customer.id.stem)))
             lanes += await shard.replica.lanes(ofMethod: PaymentMethodID(stem: row.method.id.stem))
-            lanes += [row.customer, row.method].compactMap { $0.aliasID.map(Lane.record) }
+            lanes.append(.record(row.method.aliasID ?? row.trail))
+            if let alias = row.customer.aliasID { lanes.append(.record(alias)) }
         }
         return lanes
     }
@@ -112,6 +113,8 @@ struct RowStore: Sendable {
         let customer = try await entry.record(of: row.customer)
         let found = try await entry.record(of: row.method).flatMap { PaymentMethod(record: $0) }
         guard customer?.isDeleted != true else { throw .deleted }
+        // Retention has removed the method.
+        if found == nil, await entry.record(row.trail) != nil { throw .deleted }
         if let holder = found?.customer,
             await entry.record(RecordID(.customer, holder.stem))?.isDeleted != false
         {
@@ -123,8 +126,8 @@ struct RowStore: Sendable {
         }
         let bare = PaymentMethod(
             id: id, merchant: owner.merchant, isLive: owner.isLive,
-            created: shard.clock.nextStamp(), instrument: row.open.instrument, sealedCard: sealed,
-            billing: row.open.row.billing, metadata: [],
+            created: shard.clock.now(isLive: owner.isLive), instrument: row.open.instrument,
+            sealedCard: sealed, billing: row.open.row.billing, metadata: [],
             owner: .customer(CustomerID(stem: row.customer.id.stem)))
         let verdict = try RowVerdict.decide(
             row.open.row, as: bare, found: found,

@@ -29,6 +29,11 @@ package enum RowVerdict: Hashable, Sendable {
         else { throw .idTaken }
         guard found.sealedCard.isEmpty else {
             guard hasSameNumber else { throw .otherNumber }
+            if case .debit(let reference, _, _) = row.kind, let own = found.mandate?.mandate,
+                own.reference != reference
+            {
+                throw .otherMandate
+            }
             guard found.networkTransactionID == nil, case .card(_, let id?) = row.kind else {
                 return .keep(found)
             }
@@ -54,9 +59,9 @@ package enum RowVerdict: Hashable, Sendable {
         case .card(_, let networkID):
             next.networkTransactionID = method.networkTransactionID ?? networkID
         case .debit(let reference, let signed, let creditor):
-            // Banks reject a day in the future, though a test clock or a time zone may be there.
+            // Banks reject a day in the future, though a time zone may be in tomorrow already.
             let latest = CivilDay(now).advanced(by: 1)
-            let fresh = signed.flatMap { $0 <= latest || !method.isLive ? $0 : nil }.map {
+            let fresh = signed.flatMap { $0 <= latest ? $0 : nil }.map {
                 MandateState(Mandate(reference: reference, accepted: $0.start, isMultiUse: true))
             }
             guard let state = method.mandate ?? fresh else { throw .needsMandateDate }
