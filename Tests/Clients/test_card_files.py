@@ -19,9 +19,11 @@ from support.cards import MASTERCARD, VISA, card, find_card_numbers
 from support.console import Authenticator, Person, invite
 from support.demo import Demo, address, binary
 from support.files import without_zeros
+from support.memory import find_in_memory
 from support.money import Merchant, operate
 from support.openpgp import CARD_HEADER, Gpg, stripe_cards
 from support.site import must, refused
+from support.waiting import eventually
 
 IBAN = "FR1420041010050500013M02606"
 USAGE, NOT_NOW, BAD_INPUT = 64, 75, 78
@@ -241,6 +243,8 @@ def test_a_run_stops_with_its_key_its_node_or_its_approval(new_demo, gpg, tmp_pa
         shop.cards(*shop.exporting(receiver))
     exported = rows(gpg.decrypt(draft.with_suffix("").read_bytes()))
     assert sorted(exported, key=lambda it: it["id"]) == rows(content)
+    line = {"a line of a file": f",{VISA},".encode()}
+    eventually(lambda: not find_in_memory(new_demo.node["pid"], line), what="the text is wiped")
 
 
 @pytest.fixture

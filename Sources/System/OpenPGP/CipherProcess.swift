@@ -118,6 +118,8 @@ private final class CipherProcess: CipherStream {
                 let piece = Array(state.pending.prefix(CipherPacket.pieceByteCountMax))
                 guard CipherPacket(.input, [piece]).send(to: socket) else { throw .crashed }
                 state.pending = state.pending.dropFirst(piece.count)
+                // An empty slice would keep an export's clear text from being freed, and so wiped.
+                if state.pending.isEmpty { state.pending = [] }
                 state.isWaiting = false
             }
             let packet = try receive()
