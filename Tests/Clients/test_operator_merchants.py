@@ -106,6 +106,7 @@ def test_an_operator_follows_a_failed_payout(
     shops: Shops, console: OperatorConsole, browser: Browser
 ) -> None:
     demo = shops.failed.demo
+    operate(demo, "cards", "approve", "--fingerprint", "AB12" * 10, "--merchant", shops.failed.id)
     with visitor(browser, viewport={"width": 1360, "height": 768}) as page:
         page.goto(console.invite())
         page.get_by_role("link", name="Merchants").click()
@@ -128,6 +129,8 @@ def test_an_operator_follows_a_failed_payout(
         page.get_by_role("link", name=shops.failed.id).click()
         expect(page.get_by_text("Account closed.").first).to_be_visible()
         expect(page.get_by_text("…1113, Shop")).to_be_visible()
+        expect(page.get_by_text(" ".join(["AB12"] * 10))).to_be_visible()
+        expect(page.get_by_text("Incomplete", exact=True)).to_be_visible()
         inspect(page, "operator-merchant")
 
         dialog = page.get_by_role("dialog")

@@ -240,6 +240,7 @@ struct ConsoleSite: Sendable {
     /// Each is the node's admin page of the same name.
     private static let merchantPages = [
         "/api/merchant-list", "/api/payout-list", "/api/payout-overview", "/api/payout-plan",
+        "/api/card-files",
     ]
 
     private func merchantPage(_ request: LocalSite.Request) throws -> [UInt8] {

@@ -3,6 +3,7 @@ import {
   Badge, Button, Card, Column, Empty, Facts, Field, formatAmount, formatCount, Loaded, Page, Table,
   useParameter, usePolling,
 } from "../design";
+import { MerchantCardFiles } from "./MerchantCardFiles";
 import { Key, Merchant, MerchantName, merchantPath, Pager, read, select } from "./merchantParts";
 import { MerchantPayouts } from "./MerchantPayouts";
 import { ChangeButton, List } from "./parts";
@@ -193,6 +194,7 @@ export function MerchantPage(): JSX.Element {
             <Details merchant={merchant} />
             <MerchantPayouts merchant={id} />
             <Keys merchant={merchant} />
+            <MerchantCardFiles merchant={id} />
           </>
         ) : <Card><Empty title="No such merchant" /></Card>)}
       </Loaded>
