@@ -36,7 +36,7 @@ def copy(name: str, demo: ProcessorDemo, count: int, rate: int) -> dict[str, dic
 def play(demo: ProcessorDemo, options: argparse.Namespace) -> None:
     count, rate = options.customers, options.rate
     for node in demo.nodes:
-        file = Path(node["config"])
+        file = demo.folder / f"{node['id']}.yaml"
         limit = "requests_per_second: "
         file.write_text(file.read_text().replace(f"{limit}10000", f"{limit}{rate}"))
     demo.restart_all(*(node["id"] for node in demo.nodes))

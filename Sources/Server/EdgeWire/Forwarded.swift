@@ -5,7 +5,7 @@ package import Vault
 /// A request without its body. Its headers hold keys, so reflection does not show them.
 package struct ForwardedHead: Sendable, CustomReflectable {
     private let method: String
-    private let path: String
+    package let path: String
     private let query: String
     private let headers: [(name: String, value: String)]
     private let remoteAddress: String?

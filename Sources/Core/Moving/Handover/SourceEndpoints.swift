@@ -7,7 +7,7 @@ public struct SourceEndpoints: Sendable {
     private let all: [JSONValue]
     private let owner: MerchantMode
 
-    /// In the metadata of the gateway's endpoint, for a cluster that a restore has made forget them.
+    /// In the metadata of the gateway's endpoint, for a restored cluster that lacks them.
     private static let (oldKey, hereKey) = ("sunny_old_endpoint", "sunny_endpoint")
 
     public init(_ all: [JSONValue], of owner: MerchantMode) {

@@ -40,7 +40,7 @@ public struct Move: Hashable, Sendable {
         case endedSubscriptions = "ended_subscriptions"
         /// The customers, products and coupons that Stripe has deleted since an earlier run.
         case deletions
-        /// This and the later phases belong to a cut-over or a way back. A copy begins with the relay.
+        /// This and the later phases belong to a cut-over or a way back. A copy checks the relay.
         case checking, relay, handover
     }
 
