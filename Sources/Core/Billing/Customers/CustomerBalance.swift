@@ -25,7 +25,7 @@ struct CustomerBalance {
         work.billing.currency = currency
     }
 
-    /// The part of the balance that an invoice in this currency takes. Stripe applies a mirrored one.
+    /// The part of the balance that an invoice in this currency takes. A mirror has none to give.
     func amount(in currency: Currency) -> Int64 {
         work.billing.currency == currency && !work.billing.isAtSource ? work.billing.balance : 0
     }
