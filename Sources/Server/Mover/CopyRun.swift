@@ -115,13 +115,7 @@ actor CopyRun: LoopActor {
     {
         let query = filter + kind.row.expansions.map { ("expand[]", "data.\($0)") }
         let (objects, cursor) = try await list(kind.row.path, query, run)
-        // With a capture list, Swift would run such a closure on its global pool.
-        let tally = try await source.each(objects) { json throws(SourceFault) in
-            if let customer = json["customer"].sourceID, await !self.isCopied(customer: customer) {
-                return Tally(kind.row.moved, json.sourceID ?? "", Stay(.dependency, customer))
-            }
-            return try await self.catalog.take(kind, json)
-        }
+        let tally = try await take(kind, objects)
         for id in objects.compactMap(\.sourceID) where !kind.aliasPrefix.isEmpty {
             note(kind.aliasPrefix + id)
         }
@@ -141,12 +135,7 @@ actor CopyRun: LoopActor {
             }
             if new.count < objects.count { (objects, cursor) = (Array(new), nil) }
         }
-        let tally = try await source.each(objects) { json throws(SourceFault) in
-            guard let foreign = json.sourceID else {
-                return Tally(.customer, "", Stay(.unreadable))
-            }
-            return try await self.customers.refresh(foreign, listed: json)
-        }
+        let tally = try await take(customers: objects)
         for id in objects.compactMap(\.sourceID) {
             note(id, isCopied: !tally.findings.contains { $0.foreign == id })
         }
@@ -157,14 +146,7 @@ actor CopyRun: LoopActor {
         -> (Tally, String?)
     {
         let (objects, cursor) = try await list("/subscriptions", [("status", "ended")], run)
-        let tally = try await source.each(objects) { json throws(SourceFault) in
-            let customer = json["customer"].sourceID ?? ""
-            guard await self.isCopied(customer: customer) else {
-                return Tally(.subscription, json.sourceID ?? "", Stay(.dependency, customer))
-            }
-            return try await self.customers.take(ended: json, of: customer)
-        }
-        return (tally, cursor)
+        return (try await take(ended: objects), cursor)
     }
 
     /// Asks Stripe for the copies that no list has had.
@@ -175,7 +157,46 @@ actor CopyRun: LoopActor {
             alias.created < run.started && listed[alias.stem] == nil
                 && ["cus_", "product:", "coupon:"].contains { alias.foreign.hasPrefix($0) }
         }
-        let tally = try await source.each(unlisted) { alias throws(SourceFault) in
+        return (try await deleteIfGone(unlisted), cursor)
+    }
+
+    // MARK: The items of a page
+
+    // A sendable closure that an isolated method makes would run on Swift's global pool.
+
+    private nonisolated func take(_ kind: CatalogKind, _ objects: [JSONValue])
+        async throws(SourceFault) -> Tally
+    {
+        try await source.each(objects) { json throws(SourceFault) in
+            if let customer = json["customer"].sourceID, await !self.isCopied(customer: customer) {
+                return Tally(kind.row.moved, json.sourceID ?? "", Stay(.dependency, customer))
+            }
+            return try await self.catalog.take(kind, json)
+        }
+    }
+
+    private nonisolated func take(customers objects: [JSONValue]) async throws(SourceFault) -> Tally
+    {
+        try await source.each(objects) { json throws(SourceFault) in
+            guard let foreign = json.sourceID else {
+                return Tally(.customer, "", Stay(.unreadable))
+            }
+            return try await self.customers.refresh(foreign, listed: json)
+        }
+    }
+
+    private nonisolated func take(ended objects: [JSONValue]) async throws(SourceFault) -> Tally {
+        try await source.each(objects) { json throws(SourceFault) in
+            let customer = json["customer"].sourceID ?? ""
+            guard await self.isCopied(customer: customer) else {
+                return Tally(.subscription, json.sourceID ?? "", Stay(.dependency, customer))
+            }
+            return try await self.customers.take(ended: json, of: customer)
+        }
+    }
+
+    private nonisolated func deleteIfGone(_ unlisted: [Alias]) async throws(SourceFault) -> Tally {
+        try await source.each(unlisted) { alias throws(SourceFault) in
             let source = self.source
             if let id = alias.target {
                 let kind: CatalogKind = alias.foreign.hasPrefix("product:") ? .product : .coupon
@@ -190,6 +211,5 @@ actor CopyRun: LoopActor {
                 try await self.customers.delete(id)
             }
         }
-        return (tally, cursor)
     }
 }
