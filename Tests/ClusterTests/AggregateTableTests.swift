@@ -68,6 +68,25 @@ struct AggregateTableTests {
         #expect(try table.takeDirty().map { try Tally(row: $0.row).count } == [4])
     }
 
+    @Test("checksums that were taken early are those of the window's end")
+    mutating func earlyChecksums() {
+        var late = table
+        func both(_ change: (inout AggregateTable<Tally>) -> Void) {
+            change(&table)
+            change(&late)
+            table.prepareWindow(leaving: 1)
+        }
+        let keys = (0...5).map(key)
+        for round in 1...2 {
+            for key in keys { both { $0.set(key, Tally(count: 1)) } }
+            both { $0.set(keys[0], Tally(count: round == 1 ? 2 : 7)) }
+            both { $0.amend(keys[1], Tally(count: 3)) }
+            both { $0.remove(keys[2]) }
+            let checksums = table.takeWindow()
+            #expect(checksums == late.takeWindow() && checksums.count == 5)
+        }
+    }
+
     @Test("the index finds what a dictionary finds, also among equal hashes", arguments: 1...10)
     func index(seed: UInt64) {
         var random = SeededRandom(seed: seed)

@@ -94,7 +94,8 @@ struct NodeProcess: Sendable {
                 "passwords", "inspection", "card files",
             ].map {
                 try WorkerThread(
-                    name: $0, loop: loop, yields: $0 == "state writer" || $0 == "snapshots")
+                    name: $0, loop: loop,
+                    yields: ["state writer", "snapshots", "card files"].contains($0))
             }
             workers[1].submit {
                 ThisProcess.paceWritesOfThisThread()

@@ -15,7 +15,7 @@ struct RowStore: Sendable {
     private var finder: RowFinder
 
     /// The rows of one entry: a few milliseconds of the loop.
-    private static let rowCountMax = 64
+    private static let rowCountMax = 32
     /// An entry ends behind this size, and a row has at most as much. With a stored customer that
     /// is within the log's bound.
     private static let byteCountMax = 256 << 10

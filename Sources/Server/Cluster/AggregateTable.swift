@@ -168,12 +168,23 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         var checksums: [UInt32] = []
         checksums.reserveCapacity(window.count)
         for place in window {
-            guard let aggregate = aggregates[place] else { continue }
-            let row = aggregate.row(key: places.key(at: place))
-            checksums.append(row.checksum)
-            places.keep(row, at: place)
+            if let checksum = checksum(at: place) { checksums.append(checksum) }
         }
         return checksums
+    }
+
+    /// Takes the older checksums of a large window now, so that its end does not stall the loop.
+    /// A window of payments stays below the count, so none of their rows is encoded twice.
+    public mutating func prepareWindow(leaving count: Int = 1024) {
+        for place in places.takeOldOfWindow(leaving: count) { _ = checksum(at: place) }
+    }
+
+    private mutating func checksum(at place: Int) -> UInt32? {
+        if let known = places.checksum(at: place) { return known }
+        guard let row = aggregates[place]?.row(key: places.key(at: place)) else { return nil }
+        let checksum = row.checksum
+        places.keep(row, checksum: checksum, at: place)
+        return checksum
     }
 
     /// Evicts aggregates where nothing was written for a while.

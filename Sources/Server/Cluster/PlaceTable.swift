@@ -18,6 +18,8 @@ struct PlaceTable: Sendable {
         var isInWindow = false
         /// Whether `rows` has it.
         var isEncoded = false
+        /// Of its newest state, where that was taken before the window's end.
+        var checksum: UInt32?
         /// The last use, by the table's own counter.
         var usedAt: UInt64
 
@@ -28,6 +30,8 @@ struct PlaceTable: Sendable {
     private var marks: [Mark] = []
     private var free: [Int] = []
     private var window: [Int] = []
+    /// The first places of the window, which `takeOldOfWindow` has returned.
+    private var oldCount = 0
     private var useCount: UInt64 = 0
     /// Changed places whose newest state is not being written, in the order of their changes.
     private(set) var dirty: [Int] = []
@@ -83,6 +87,7 @@ struct PlaceTable: Sendable {
     mutating func noteChange(at place: Int, isCompared: Bool = true) {
         noteUse(of: place)
         _ = takeRow(at: place)
+        marks[place].checksum = nil
         if noted != nil, let key = marks[place].key { noted?.insert(key) }
         if !marks[place].isDirty {
             marks[place].isDirty = true
@@ -94,8 +99,11 @@ struct PlaceTable: Sendable {
         }
     }
 
-    /// Spares the writer a second encoding.
-    mutating func keep(_ row: AggregateRow, at place: Int) {
+    func checksum(at place: Int) -> UInt32? { marks[place].checksum }
+
+    /// Spares the writer, and the window's end, a second encoding.
+    mutating func keep(_ row: AggregateRow, checksum: UInt32, at place: Int) {
+        marks[place].checksum = checksum
         guard marks[place].isDirty else { return }
         marks[place].isEncoded = true
         rows[place] = row
@@ -134,8 +142,16 @@ struct PlaceTable: Sendable {
         writing = []
     }
 
+    /// The places of the window but its newest, each once. They stay in it.
+    mutating func takeOldOfWindow(leaving count: Int) -> [Int] {
+        guard window.count - count > oldCount else { return [] }
+        defer { oldCount = window.count - count }
+        return Array(window[oldCount..<(window.count - count)])
+    }
+
     /// The places that changed since the last call.
     mutating func takeWindow() -> [Int] {
+        oldCount = 0
         for place in window { marks[place].isInWindow = false }
         defer { window.removeAll(keepingCapacity: true) }
         return window

@@ -112,6 +112,8 @@ extension ShardHost {
         comparison.own.note(entry, verdict)
         if StateChecksums.isEnd(entry.index) {
             comparison.own.endWindow(at: entry.index, rows: table.takeWindow())
+        } else {
+            table.prepareWindow()
         }
         proposals.removeValue(forKey: entry.index)?.resumption.resume(returning: outcome)
     }

@@ -37,6 +37,7 @@ protocol ShardTable: AnyObject, Sendable {
     func trim()
     /// `AggregateTable.takeWindow`.
     func takeWindow() -> [UInt32]
+    func prepareWindow()
     /// `ShardMachine.expired`.
     func expired() -> [(kind: AggregateKind, createdBefore: Int64)]
     /// A snapshot has replaced the state.
@@ -159,6 +160,7 @@ final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable
     func notWritten() { aggregates.notWritten() }
     func trim() { aggregates.trim() }
     func takeWindow() -> [UInt32] { aggregates.takeWindow() }
+    func prepareWindow() { aggregates.prepareWindow() }
 
     func expired() -> [(kind: AggregateKind, createdBefore: Int64)] {
         Machine.expired(in: group, aggregates)
