@@ -19,7 +19,10 @@ def cluster(module_path: Path) -> Iterator[Demo]:
     """Three nodes, as a key has to work at each."""
     demo = Demo(module_path / "cluster", nodes=3)
     try:
-        yield demo.start()
+        # The merchant of the files gets its account a few seconds after the start.
+        demo.start()
+        eventually(lambda: tell(demo, "merchants", "list"), within=30)
+        yield demo
         demo.assert_reconciled()
     finally:
         demo.stop()
@@ -128,8 +131,6 @@ def test_changes_are_logged_with_their_operator(cluster: Demo) -> None:
 def test_a_change_without_a_certificate_is_refused(cluster: Demo, tmp_path: Path) -> None:
     admin = cluster.nodes[0]["admin"].removeprefix("http://")
     create = ["merchants", "create", "--name", "Nobody's", "--admin", admin]
-    # The merchant of the files gets its account a few seconds after the start.
-    eventually(lambda: any(it["follows_files"] for it in tell(cluster, "merchants", "list")))
     before = tell(cluster, "merchants", "list")
     unsigned = run(*create)
     assert unsigned.returncode == 78

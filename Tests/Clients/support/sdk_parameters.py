@@ -14,6 +14,15 @@ from typing_extensions import is_typeddict
 # Stripe opens these on request, and its SDKs have no types for them.
 UNTYPED = ("payment_method_data[card]", "payment_method_options[card][mit_exemption]")
 
+# The SDK's names of methods that do not follow their paths.
+RENAMED = {
+    "subscription_delete_params": "subscription_cancel_params",
+    "invoice_void_params": "invoice_void_invoice_params",
+    "customer_payment_methods_params": "customer_list_payment_methods_params",
+    "invoiceitem_create_params": "invoice_item_create_params",
+    "invoiceitem_list_params": "invoice_item_list_params",
+}
+
 
 @cache
 def members(kind: Any) -> dict[str, tuple[Any, bool]]:
@@ -32,6 +41,9 @@ def type_of(method: str, path: str) -> Any:
     group, resource, instance, verb = found.groups()
     verbs = {"GET": ("list", "retrieve"), "POST": ("create", "update"), "DELETE": ("", "delete")}
     words = f"{resource}_{verb or verbs[method][bool(instance)]}_params"
+    if verb == "balance_transactions":
+        words = f"customer_balance_transaction_{verbs[method][0]}_params"
+    words = RENAMED.get(words, words)
     module = importlib.import_module(f"stripe.params.{(group or '').replace('/', '.')}_{words}")
     return getattr(module, words.title().replace("_", ""))
 
