@@ -16,6 +16,8 @@ import yaml
 from playwright.sync_api import Browser, expect
 from support.apps import App
 from support.browser import visitor
+from support.card_imports import importer
+from support.cards import VISA
 from support.console import join
 from support.console_pages import DESK, Tab
 from support.demo import Demo, binary, run
@@ -23,8 +25,9 @@ from support.hooks import HookServer, hook_server
 from support.machines import commands
 from support.made_cluster import free_ports
 from support.money import Merchant, operate
+from support.openpgp import stripe_cards
 from support.processors import ACCOUNTS, ProcessorDemo
-from support.stripe_account import StripeAccount
+from support.stripe_account import IBAN, StripeAccount
 from support.waiting import eventually
 
 # Without a link to Stripe
@@ -244,6 +247,42 @@ def test_a_mandate_comes_without_its_iban_and_keeps_its_customer_at_stripe(shop:
     assert refused.status == 400 and "needs the IBAN" in refused.error["message"]
     shop.move("cut-over", "--yes")
     assert shop.findings() == {customer: "needs_account_number"}
+
+
+@pytest.mark.long
+def test_files_and_the_copy_meet_in_either_order_and_an_erasure_lasts(
+    shop: Shop, tmp_path: Path
+) -> None:
+    early, late = shop.there.subscribe(), shop.there.subscribe()
+    debtor, erased = (shop.there.new_customer(None)["id"] for _ in range(2))
+    setup = shop.there.add_debit(debtor)
+    imported = importer(shop.demo, shop.id, tmp_path)
+
+    def import_card(customer: str) -> str:
+        [card] = shop.there.all(f"customers/{customer}/payment_methods")
+        row = {"id": customer, "card.id": card["id"], "card.number": VISA}
+        expiry = {f"card.{name}": card["card"][name] for name in ("exp_month", "exp_year")}
+        [line] = imported(stripe_cards([row | expiry]))
+        assert (line["customer"], line["payment_method"]) == (customer, card["id"])
+        return line["outcome"]
+
+    assert import_card(early["customer"]) == "created"
+    shop.move("in")
+    assert import_card(late["customer"]) == "joined"
+    mandate = shop.there.get(f"mandates/{setup['mandate']}")["payment_method_details"]
+    cells = [debtor, setup["payment_method"], IBAN, mandate["sepa_debit"]["reference"]]
+    text = "customer_id,payment_method_id,iban,mandate_reference\n" + ",".join(cells)
+    [line] = imported(text.encode(), "--creditor", "DE98ZZZ09999999999")
+    assert line["outcome"] == "joined"
+    operate(shop.demo, "vault", "erase", erased, "--merchant", shop.id, "--mode", "test", "--yes")
+
+    shop.move("in")
+    assert shop.findings() == {erased: "deleted_here"}
+    assert "Ada" not in shop.here.send("GET", f"customers/{erased}").body.decode()
+    assert shop.move("cut-over", "--yes")["customer"]["changed"] == 3
+    for one in (early, late):
+        assert shop.is_marked(one) and import_card(one["customer"]) == "unchanged"
+        assert len(shop.here.all(f"customers/{one['customer']}/payment_methods")) == 1
 
 
 @pytest.mark.long

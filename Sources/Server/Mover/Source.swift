@@ -198,6 +198,8 @@ private actor Batch<Item: Sendable>: LoopActor {
     private let work: @Sendable (Item) async throws(SourceFault) -> Tally
     private var tally = Tally()
     private var fault: SourceFault?
+    private var takerCount = 0
+    private var waiting: Resumption<Void>?
 
     init(
         _ loop: any NodeLoop, _ items: [Item],
@@ -207,9 +209,13 @@ private actor Batch<Item: Sendable>: LoopActor {
     }
 
     func run(workerCount: Int, in shard: ShardGateway) async -> Result<Tally, SourceFault> {
-        var tasks: [Task<Void, Never>] = []
-        for _ in 0..<min(workerCount, items.count) { tasks.append(Task { await take(shard) }) }
-        for task in tasks { await task.value }
+        takerCount = min(workerCount, items.count)
+        if takerCount > 0 {
+            await loop.suspend { resumption in
+                waiting = resumption
+                for _ in 0..<takerCount { Task { await self.take(shard) } }
+            }
+        }
         return fault.map { .failure($0) } ?? .success(tally)
     }
 
@@ -223,5 +229,7 @@ private actor Batch<Item: Sendable>: LoopActor {
             }
             await shard.yieldToCallers()
         }
+        takerCount -= 1
+        if takerCount == 0 { waiting.take()?.resume() }
     }
 }

@@ -23,10 +23,17 @@ actor SourceAudit: LoopActor {
         static let objectCountMax = 100
     }
 
+    private enum PlanLine {
+        case unwritten
+        case writing(waiting: [Resumption<UInt64?>])
+        /// Nil if the log has not taken it.
+        case written(UInt64?)
+    }
+
     private let source: Source
     private let maker: Maker?
     private let plan: Plan?
-    private var planLine: Task<UInt64?, Never>?
+    private var planLine = PlanLine.unwritten
     /// Stripe's status for each planned write that was sent; 0 without an answer.
     private var statuses: [String: Int] = [:]
 
@@ -39,11 +46,8 @@ actor SourceAudit: LoopActor {
         let archive = source.shard.services.first((any ArchiveRole).self)
         guard await archive?.archiveApplied() != false else { throw .silent }
         let isPlanned = plan?.action == write.action && plan?.objects.contains(write.object) == true
-        if isPlanned, let plan, planLine == nil {
-            planLine = Task { await begin(plan.action.rawValue, plan.objects) }
-        }
         let line =
-            isPlanned ? await planLine?.value : await begin(write.action.rawValue, [write.object])
+            isPlanned ? await lineOfPlan() : await begin(write.action.rawValue, [write.object])
         guard let line else { throw .silent }
         let digest = sha256Digest(of: source.owner.encoded + seed + write.identity)
         let key = String(decoding: digest.map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
@@ -75,8 +79,27 @@ actor SourceAudit: LoopActor {
 
     /// Tells the results of the planned writes.
     func conclude() async {
-        guard let plan, let line = await planLine?.value else { return }
+        guard let plan, case .written(let line?) = planLine else { return }
         await conclude(line, plan.objects, statuses)
+    }
+
+    /// The first planned write logs it, and the others wait for that.
+    private func lineOfPlan() async -> UInt64? {
+        switch planLine {
+        case .written(let line): return line
+        case .writing(let waiting):
+            return await loop.suspend { planLine = .writing(waiting: waiting + [$0]) }
+        case .unwritten:
+            guard let plan else { return nil }
+            planLine = .writing(waiting: [])
+            let line = await begin(plan.action.rawValue, plan.objects)
+            let earlier = planLine
+            planLine = .written(line)
+            if case .writing(let waiting) = earlier {
+                for one in waiting { one.resume(returning: line) }
+            }
+            return line
+        }
     }
 
     private func begin(_ name: String, _ objects: [String]) async -> UInt64? {
