@@ -274,7 +274,7 @@ def test_files_and_the_copy_meet_in_either_order_and_an_erasure_lasts(
     text = "customer_id,payment_method_id,iban,mandate_reference\n" + ",".join(cells)
     [line] = imported(text.encode(), "--creditor", "DE98ZZZ09999999999")
     assert line["outcome"] == "joined"
-    operate(shop.demo, "vault", "erase", erased, "--merchant", shop.id, "--mode", "test", "--yes")
+    operate(shop.demo, "vault", "erase", erased, "--merchant", shop.id, "--mode", "test")
 
     shop.move("in")
     assert shop.findings() == {erased: "deleted_here"}
