@@ -52,6 +52,8 @@ private final class MoveRun: @unchecked Sendable {
     private var faultCount = 0
     /// From its making until the restore.
     private var backup: String?
+    /// The days for which invoices may still wait for Stripe's records, after a restore.
+    private var daysOfDoubt: Int64 = 0
     private var audit: [AuditLine] = []
     private var counts: [String: Int] = [:]
     private var desk: SimulatedOperator {
@@ -78,6 +80,15 @@ private final class MoveRun: @unchecked Sendable {
         others = try Counterparts(gateway, [processor], currency: "usd")
         shop = MovingShop(gateway, stripe)
         stripe.willTake = { [unowned self] in disturb($0) }
+        stripe.note = { world.note($0) }
+        stripe.latestTime = {
+            gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()
+        }
+        others.balancer.didPass = { request, status in
+            let event = JSONValue(parsing: request.body) ?? .null
+            let words = [event["id"], event["type"], event["data"]["object"]["id"]]
+            world.note("\(request.path): \(words.compactMap(\.text)): \(status)")
+        }
     }
 
     /// Each three seeds in a row have no restore, one from before the first cut-over, and one from
@@ -205,6 +216,7 @@ private final class MoveRun: @unchecked Sendable {
     // MARK: Time
 
     private func pass(days: Int64) throws {
+        daysOfDoubt -= days
         try others.pass(days: days)
         try awaitRest()
     }
@@ -223,7 +235,8 @@ private final class MoveRun: @unchecked Sendable {
             let now = world.parameters.wallStart.advanced(
                 byMilliseconds: world.elapsed.wholeMilliseconds + others.clockLead)
             let due = read.further.first { $0.header.due.map { $0 <= now } == true }
-            (books, obstacle) = (read, read.unfinished(at: now) ?? due.map { "\($0)" } ?? "")
+            let unfinished = read.unfinished(at: daysOfDoubt > 0 ? nil : now)
+            (books, obstacle) = (read, unfinished ?? due.map { "\($0)" } ?? "")
             return obstacle.isEmpty
         }
         return try books ?? BillingBooks(gateway, others)
@@ -247,7 +260,7 @@ private final class MoveRun: @unchecked Sendable {
     /// The copy knows nothing of the marks, the promises or the renewals since the backup.
     private func restore(to id: String) throws {
         try readAudit()
-        (faultCount, backup) = (0, nil)
+        (faultCount, backup, daysOfDoubt) = (0, nil, 14)
         for node in gateway.nodes { node.crash(.powerLoss) }
         try world.run(for: RestoreRun.silence)
         // The copy may lack the secret of the gateway's endpoint.

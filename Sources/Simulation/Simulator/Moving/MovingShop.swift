@@ -43,7 +43,9 @@ final class MovingShop {
 
     private func hear(_ event: JSONValue) {
         guard event["type"] == "customer.subscription.deleted" else { return }
-        heardDeleted.insert(event["data"]["object"]["id"].text ?? "")
+        let id = event["data"]["object"]["id"].text ?? ""
+        gateway.world.note("the shop hears the end of \(id)")
+        heardDeleted.insert(id)
     }
 
     /// Ten customers. One is in debt, one has two subscriptions, and one has none.
@@ -74,6 +76,7 @@ final class MovingShop {
         let (path, kind) = ("/v1/subscriptions/\(one.id)", draw(0...2))
         let form = kind == 0 ? "cancel_at_period_end=true" : kind == 1 ? doubling(one) : ""
         client.send(kind == 2 ? "DELETE" : "POST", path, form) { [self] answer in
+            gateway.world.note("the shop: \(path) \(form): \(answer["error"]?["code"]?.text ?? "")")
             // Stripe does not know the repetition of a deletion.
             let there = stripe.call("GET", "subscriptions/\(one.id)")
             let isDeleted = there["status"] == "canceled" && there["cancel_at"] == .null

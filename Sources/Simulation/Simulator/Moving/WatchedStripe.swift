@@ -19,6 +19,10 @@ final class WatchedStripe: @unchecked Sendable {
     /// Their lines and notifications leave with the host's next input.
     private var unsent: [ProcessorTurn] = []
 
+    /// The latest time that a node may have now.
+    var latestTime: () -> Timestamp? = { nil }
+    var note: (String) -> Void = { _ in }
+
     init(seed: UInt64) { random = SeededRandom(seed: seed) }
 
     /// For a host.
@@ -36,7 +40,10 @@ final class WatchedStripe: @unchecked Sendable {
         let request = WebRequest(
             method, "/v1/\(path)?\(form)", headers: [("Authorization", "Bearer \(key)")])
         let response = stripe.onRequest(request, fault: nil, &turn)
-        if method != "GET" { unsent.append(turn) }
+        if method != "GET" {
+            unsent.append(turn)
+            note("the dashboard: \(method) \(path) \(form): \(response.status)")
+        }
         return JSONValue(parsing: response.body) ?? .null
     }
 
@@ -49,8 +56,11 @@ final class WatchedStripe: @unchecked Sendable {
         -> WebResponse
     {
         let fault = willTake(request) ?? fault
-        if request.method != "GET" { writes.append((request, turn.now)) }
-        return play(&turn) { stripe.onRequest(request, fault: fault, &$0) }
+        if request.method != "GET" { writes.append((request, latestTime() ?? turn.now)) }
+        let response = play(&turn) { stripe.onRequest(request, fault: fault, &$0) }
+        let form = String(decoding: request.body, as: UTF8.self)
+        note("Stripe: \(request.method) \(request.path) \(form): \(response.status)")
+        return response
     }
 
     fileprivate func play<Value>(_ turn: inout ProcessorTurn, _ act: (inout ProcessorTurn) -> Value)

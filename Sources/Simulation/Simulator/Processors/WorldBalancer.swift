@@ -17,6 +17,8 @@ final class WorldBalancer: @unchecked Sendable {
     var mayBeStale = false
     /// Told the node that is about to get a request.
     var willAsk: ((Int) -> Void)?
+    /// Told each notification, and the status of its answer.
+    var didPass: ((WebRequest, Int) -> Void)?
 
     init(_ gateway: GatewayWorld) {
         self.gateway = gateway
@@ -72,6 +74,7 @@ final class WorldBalancer: @unchecked Sendable {
     private func pass(_ request: WebRequest, from stream: any ByteStream) {
         ask(request) { [unowned self] response in
             let answer = WebResponse(response?.status ?? 502, body: response?.body ?? [])
+            didPass?(request, answer.status)
             if (400..<500).contains(answer.status), answer.status != 404,
                 answer.status != 400 || !mayBeStale
             {
