@@ -28,7 +28,7 @@ final class SimulatedHooks: @unchecked Sendable {
     var hasRefused: Bool { tryCounts.keys.contains { book.deliveries[$0] == nil } }
 
     /// An event that fails more often would be retried for longer than a run takes.
-    private let failureCountMax: Int
+    var failureCountMax: Int
     /// The servers of other merchants, by their URLs.
     var others: [String: SimulatedHooks] = [:]
 

@@ -37,6 +37,8 @@ final class MovingShop {
         (self.gateway, self.stripe) = (gateway, stripe)
         client = ShopClient(gateway, origin: WorldBalancer.origin)
         client.refusals.append(404)
+        // Days pass between two attempts here, after which an endpoint that has failed is disabled.
+        gateway.hooks.failureCountMax = 0
         gateway.hooks.didReceive = { [unowned self] in hear(JSONValue(parsing: $0) ?? .null) }
         stripe.didNotify = { [unowned self] in if $0 == oldEndpoint { hear($1) } }
     }
