@@ -13,7 +13,7 @@ import Vault
 //
 // Proof of `Sendable`: a world and all its loops run on one thread.
 final class SimulatedArchive: ObjectStore, @unchecked Sendable {
-    private var objects: [String: [UInt8]] = [:]
+    var objects: [String: [UInt8]] = [:]
     private var random: SeededRandom
     var isFaulty = true
     var isDown = false

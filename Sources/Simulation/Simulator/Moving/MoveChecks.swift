@@ -100,8 +100,11 @@ struct MoveChecks {
     private var chargeFaults: [String] {
         let charged = books.charges.map(\.captured).reduce(0, +)
         let due = books.invoices.compactMap { $0.finalization?.amountDue }.reduce(0, +)
+        let unpaid = books.invoices.filter { $0.status == .open }
+            .map { "; \($0.id) is open, and \($0.collection)" }
         return charged == due
-            ? [] : ["P2 the gateway has charged \(charged) for invoices of \(due)"]
+            ? []
+            : ["P2 the gateway has charged \(charged) for invoices of \(due)" + unpaid.joined()]
     }
 
     /// The shop's own changes carry no marker. A new endpoint has no id before its call.

@@ -52,6 +52,8 @@ private final class MoveRun: @unchecked Sendable {
     private var faultCount = 0
     /// From its making until the restore.
     private var backup: String?
+    /// The destination at that time, where the restore is to lose all that came later.
+    private var oldArchive: [String: [UInt8]]?
     /// The days for which invoices may still wait for Stripe's records, after a restore.
     private var daysOfDoubt: Int64 = 0
     private var audit: [AuditLine] = []
@@ -91,8 +93,8 @@ private final class MoveRun: @unchecked Sendable {
         }
     }
 
-    /// Each three seeds in a row have no restore, one from before the first cut-over, and one from
-    /// behind it. Every second seed goes back.
+    /// Each three seeds in a row have no restore, one that loses the first cut-over with the rest of
+    /// the archive, and one from behind that cut-over. Every second seed goes back.
     func play() throws -> MoneyScenario.Verdict {
         gateway.start()
         try others.start()
@@ -100,7 +102,10 @@ private final class MoveRun: @unchecked Sendable {
         shop.open()
         try pass(days: draw(0...9))
         try move("kind=copy") { shop.actAtStripe() }
-        if world.seed % 3 == 1 { try backUp() }
+        if world.seed % 3 == 1 {
+            try backUp()
+            (oldArchive, shop.mayBeForgotten) = (archive.objects, true)
+        }
         let orders = OperatorOrders(gateway)
         try cutOver(percent: draw(30...100)) {
             if backup == nil, chance(3) { orders.split(at: gateway.merchant.stem.slot) }
@@ -108,12 +113,14 @@ private final class MoveRun: @unchecked Sendable {
         }
         try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
         if world.seed % 3 == 2 { try backUp() }
-        try live(days: chance(2) ? draw(0...3) : draw(4...30))
+        // A restore that lost a jump of the test clock would put its window of doubt before it.
+        let days = chance(2) ? draw(0...3) : draw(4...30)
+        try live(days: oldArchive == nil ? days : 0)
         if world.seed % 2 == 0 {
             try move(
                 "kind=back&confirm=true&share[percent]=\(chance(2) ? 100 : draw(30...99))", act)
         }
-        if let backup { try restore(to: backup) }
+        if let backup { try restore(to: backup, downFor: oldArchive == nil ? 0 : days) }
         try cutOver(percent: 100, act)
         shop.resumeAtStripe()
         for step in 0..<6 {
@@ -122,6 +129,7 @@ private final class MoveRun: @unchecked Sendable {
             try live(days: draw(8...12))
         }
         // Without changes, so that every planned end comes.
+        faultCount = 0
         for days: Int64 in [16, 16, 1] { try pass(days: days) }
         return try verdict()
     }
@@ -181,6 +189,12 @@ private final class MoveRun: @unchecked Sendable {
         act()
         try awaitRest()
         try pass(days: days)
+        // A cancellation would rightly end the retries of a charge that a fault has met.
+        faultCount = 0
+        for _ in 0..<14 {
+            guard try awaitRest().invoices.contains(where: { $0.status == .open }) else { break }
+            try pass(days: 1)
+        }
     }
 
     // MARK: Faults
@@ -258,10 +272,13 @@ private final class MoveRun: @unchecked Sendable {
     }
 
     /// The copy knows nothing of the marks, the promises or the renewals since the backup.
-    private func restore(to id: String) throws {
-        try readAudit()
+    private func restore(to id: String, downFor days: Int64) throws {
         (faultCount, backup, daysOfDoubt) = (0, nil, 14)
+        try world.run(for: RestoreRun.archiving)
+        try readAudit()
         for node in gateway.nodes { node.crash(.powerLoss) }
+        archive.objects = oldArchive ?? archive.objects
+        _ = others.lead(days: days)
         try world.run(for: RestoreRun.silence)
         // The copy may lack the secret of the gateway's endpoint.
         others.balancer.mayBeStale = true
@@ -278,6 +295,7 @@ private final class MoveRun: @unchecked Sendable {
             let relay = try shop.client.get("/v1/moves/current")["relay"]
             return old["status"] == "enabled" || relay?["status"]?.text == "on"
         }
+        if oldArchive != nil { shop.catchUp() }
     }
 
     private func readAudit() throws {

@@ -28,6 +28,9 @@ final class MovingShop {
     private(set) var heardDeleted: Set<String> = []
     private(set) var cases: [String] = []
     private(set) var oldEndpoint = ""
+    /// Whether a restore will lose what the gateway learns now. A cancellation that the marker
+    /// hides would be lost with it.
+    var mayBeForgotten = false
     private let gateway: GatewayWorld
     private let stripe: WatchedStripe
 
@@ -104,7 +107,7 @@ final class MovingShop {
             cases.append("canceled_at_stripe")
             stripe.call("DELETE", path)
             one.canceledAt = stripe.seconds
-        case 1 where there["cancel_at"] == .null:
+        case 1 where there["cancel_at"] == .null && !mayBeForgotten:
             cases.append("canceled_later_at_stripe")
             stripe.call("POST", path, "cancel_at_period_end=true")
             one.canceledAt = stripe.seconds
@@ -115,6 +118,15 @@ final class MovingShop {
             cases.append("changed_at_stripe")
             stripe.call("POST", path, doubling(one))
             one.quantity = 2
+        }
+    }
+
+    /// Reads the ends whose events went to an endpoint of which the gateway had lost the secret.
+    func catchUp() {
+        mayBeForgotten = false
+        for one in sold where one.canceledAt != nil {
+            let there = stripe.call("GET", "subscriptions/\(one.id)")
+            if there["status"] == "canceled" { heardDeleted.insert(one.id) }
         }
     }
 

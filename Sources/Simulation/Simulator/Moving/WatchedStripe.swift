@@ -59,7 +59,7 @@ final class WatchedStripe: @unchecked Sendable {
         if request.method != "GET" { writes.append((request, latestTime() ?? turn.now)) }
         let response = play(&turn) { stripe.onRequest(request, fault: fault, &$0) }
         let form = String(decoding: request.body, as: UTF8.self)
-        note("Stripe: \(request.method) \(request.path) \(form): \(response.status)")
+        note("Stripe: \(request.method) \(request.path): \(response.status) for \(form)")
         return response
     }
 
