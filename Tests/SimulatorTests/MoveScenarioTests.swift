@@ -5,7 +5,8 @@ import Testing
     @Test("a move bills each period once, through faults, a way back and restores", .tags(.long))
     func moves() throws {
         var seen: Set<String> = []
-        for seed in 2...6 as ClosedRange<UInt64> {
+        // In the last two, a read fails after an event that the shop takes.
+        for seed: UInt64 in [2, 3, 4, 5, 6, 7, 40, 84] {
             let verdict = try MoveScenario.run(seed: seed)
             #expect(verdict.violations == [], "seed \(seed)")
             #expect(verdict.counts["period_billed_here"] ?? 0 > 5, "seed \(seed)")

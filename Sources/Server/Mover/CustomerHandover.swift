@@ -180,6 +180,12 @@ extension HandoverStep {
 }
 
 extension Source {
+    /// Lets the handover's timer read a customer that could not be read now.
+    nonisolated func followLater(_ id: CustomerID) async throws(SourceFault) {
+        let now = now
+        try await change(id) { $0.due = min($0.due ?? now, now) }
+    }
+
     /// Commits a change of a handover's newest version, and returns that.
     ///
     /// - Parameter edit: is called repeatedly.

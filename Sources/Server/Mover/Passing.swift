@@ -63,8 +63,9 @@ struct Passing {
         {
             _ = try? await source.change(id) { $0.unansweredCall = earlier }
         }
-        // The change's event repeats this.
-        _ = try? await CustomerHandover(id, source)?.advance()
+        do { try await CustomerHandover(id, source)?.advance() } catch {
+            try? await source.followLater(id)
+        }
         return reply
     }
 

@@ -83,7 +83,11 @@ struct Relay {
                     _ = try await CustomerCopy(source).refresh(foreign)
                 }
             }
-        } catch { isFollowed = false }
+        } catch {
+            isFollowed = false
+            // Stripe does not repeat an event that the shop has taken.
+            try await source.followLater(id)
+        }
         let handover: Handover? = await shard.replica.stored(id.stem)
         let isAtSource = await shard.replica.customer(id)?.details?.billing.isAtSource == true
         let subscription = await subscription(of: event)
