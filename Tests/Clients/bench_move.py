@@ -8,46 +8,57 @@ refunds, so a copy can have the rest.
 
 import argparse
 import json
+import subprocess
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 
 from bench_settlement import megabytes
-from support.demo import run
+from support.demo import binary, run
 from support.processors import ProcessorDemo
 from support.stripe_account import StripeAccount
 
 WAIT_SECONDS_MAX = 7200
 
 
-def copy(name: str, demo: ProcessorDemo, count: int, rate: int) -> dict[str, dict[str, int]]:
-    start = time.monotonic()
-    done = run("move", "in", "--dir", demo.folder, "--output", "json", timeout=WAIT_SECONDS_MAX)
-    took = time.monotonic() - start
-    assert done.returncode == 0, done.stderr
-    # One call for each customer's cards, and one for each page of a hundred.
-    least = count * 1.01 / (rate * 0.8)
-    size = megabytes([node["pid"] for node in demo.nodes])
-    print(f"{name}: {took:.0f} s, the limit allows {least:.0f} s, node {size} MB", flush=True)
-    return {row["type"]: row for row in json.loads(done.stdout)["run"]["report"]}
-
-
-def play(demo: ProcessorDemo, options: argparse.Namespace) -> None:
-    count, rate = options.customers, options.rate
-    for node in demo.nodes:
-        file = demo.folder / f"{node['id']}.yaml"
-        limit = "requests_per_second: "
+def start_nodes(demo: ProcessorDemo, rate: int, stack: ExitStack) -> list[int]:
+    """Runs the demo's nodes with a rate limit. The demo itself would write their files anew."""
+    names, pids = [node["id"] for node in demo.nodes], []
+    # From then on, the files name the nodes' ports.
+    demo.restart_all(*names)
+    demo.kill(*names)
+    for name in names:
+        file, limit = demo.folder / f"{name}.yaml", "requests_per_second: "
         file.write_text(file.read_text().replace(f"{limit}10000", f"{limit}{rate}"))
-    demo.restart_all(*(node["id"] for node in demo.nodes))
-    account = StripeAccount(demo.processor("stripe").base)
+        log = stack.enter_context((demo.folder / "logs" / f"{name}.log").open("a"))
+        node = stack.enter_context(
+            subprocess.Popen([binary(), "node", "--config", file], stderr=log)
+        )
+        stack.callback(node.kill)
+        pids.append(node.pid)
+    demo.await_all_ready()
+    return pids
+
+
+def play(demo: ProcessorDemo, pids: list[int], options: argparse.Namespace) -> None:
+    count, account = options.customers, StripeAccount(demo.processor("stripe").base)
     account.subscribe()
     with ThreadPoolExecutor(8) as pool:
         made = 1 + sum(pool.map(lambda _: bool(account.subscribe()), range(count - 1)))
     print(f"{made} customers at Stripe", flush=True)
-    assert copy("first copy", demo, count, rate)["subscription"]["new"] == count
-    if options.again:
-        assert copy("second copy", demo, count, rate)["subscription"]["unchanged"] == count
+    # One call for each customer's cards, and one for each page of a hundred.
+    least = count * 1.01 / (options.rate * 0.8)
+    for outcome in ["new", "unchanged"][: 1 + options.again]:
+        start, place = time.monotonic(), ["--api", demo.base, "--key", demo.key]
+        done = run("move", "in", *place, "--output", "json", timeout=WAIT_SECONDS_MAX)
+        took = time.monotonic() - start
+        assert done.returncode == 0, done.stderr
+        report = {row["type"]: row for row in json.loads(done.stdout)["run"]["report"]}
+        assert report["subscription"][outcome] == count, report
+        size = megabytes(pids)
+        print(f"{outcome}: {took:.0f} s, the limit allows {least:.0f} s, node {size} MB")
 
 
 def main() -> None:
@@ -64,7 +75,8 @@ def main() -> None:
         demo.shape = ["--nodes", 3, "--processors", "stripe:merchant", "--software-vault"]
         try:
             demo.start()
-            play(demo, options)
+            with ExitStack() as stack:
+                play(demo, start_nodes(demo, options.rate, stack), options)
         finally:
             run("demo", "stop", "--dir", demo.folder, timeout=300)
 
