@@ -8,7 +8,7 @@ struct FreeTextTests {
     private static let staying: [String: [String]] = [
         "the merchant's or an operator's, about no buyer": [
             "Account", "WebhookEndpoint", "AuditLine", "Payout", "PayoutPlan", "Coupon", "Discount",
-            "DiscountSource", "Tax",
+            "DiscountSource", "Tax", "Mandate.formerCreditor",
         ],
         "written for bank statements": [
             "PaymentTerms.statementDescriptor", "PaymentTerms.statementDescriptorSuffix",

@@ -4,6 +4,7 @@ import CardFiles
 import CardText
 import CommandKit
 import ConfigText
+import Primitives
 import WebWire
 
 struct CardsImportCommand: ParsableCommand {
@@ -85,8 +86,8 @@ struct CardsImportCommand: ParsableCommand {
             try DraftFile($0, header: MappingLine.header)
         }
         var run = try RemoteRun(
-            .verify, owner, file: source.digest(),
-            body: String(decoding: JSON.line(reading), as: UTF8.self))
+            .verify, owner, file: source.digest(), body: TextDecoder.lenientText(JSON.line(reading))
+        )
         let tally: RunTally
         do { tally = try transfer(source, to: result, &run) } catch {
             run.end()

@@ -171,7 +171,7 @@ package struct CardFileReading: Codable, Sendable {
         guard (options.expiryFormat == nil) == (expiryFormat == nil) else {
             throw .invalid("--expiry-format takes mmyy, yymm or date")
         }
-        options.signedOn = signedOn.flatMap { CivilDay($0) }
+        options.signedOn = signedOn.flatMap { CivilDay(written: $0) }
         guard (options.signedOn == nil) == (signedOn == nil) else {
             throw .invalid("--signed-on takes a day, such as 2024-03-31")
         }

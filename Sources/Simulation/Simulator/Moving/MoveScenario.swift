@@ -93,7 +93,7 @@ private final class MoveRun: @unchecked Sendable {
         }
     }
 
-    /// Each three seeds in a row have no restore, one that loses the first cut-over with the rest of
+    /// Each three seeds in a row have no restore, one that loses the first cut-over with
     /// the archive, and one from behind that cut-over. Every second seed goes back.
     func play() throws -> MoneyScenario.Verdict {
         gateway.start()
