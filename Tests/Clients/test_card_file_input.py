@@ -180,6 +180,9 @@ def test_stripes_json_brings_metadata(importer: Importer) -> None:
     assert importer.shop.v1.customers.retrieve("cus_fromJSON").metadata["colour"] == "red"
     paid = importer.shop.pay(1000, payment_method="card_fromJSON", customer="cus_fromJSON")
     assert paid.status == "succeeded"
+    place = ["--api", importer.demo.base, "--key", importer.shop.key]
+    done = run("pay", "--amount", 500, "--card", "card_fromJSON", "--off-session", *place)
+    assert "succeeded" in done.stdout, done.stderr
 
 
 def test_an_export_refuses_a_key_that_would_not_protect_it(importer: Importer) -> None:

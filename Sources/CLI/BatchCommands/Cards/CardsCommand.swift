@@ -255,7 +255,9 @@ extension CardFilesPage {
                 "  owner:     \(approval.owner ?? "missing; in the console, under Card export")",
                 "  expires:   \(approval.expires)",
             ]
-            if !isExportOn { lines.append("exports are off: sunny cluster flags has card_export") }
+            if !isExportOn {
+                lines.append("exports are off; run sunny cluster flags set card_export on")
+            }
         }
         if let cards = approval.cards, let mandates = approval.mandates {
             lines.append("  \(Plural.text(cards, "card")), \(Plural.text(mandates, "mandate"))")

@@ -75,7 +75,7 @@ struct PayCommand: ParsableCommand {
 
     func validate() throws {
         guard !page || card == nil else { throw ValidationError("give either --page or --card") }
-        guard !offSession || card?.hasPrefix("pm_") == true && !save else {
+        guard !offSession || (namesSavedCard || card?.hasPrefix("pm_") == true) && !save else {
             throw ValidationError("--off-session needs a card that is saved already: --card pm_…")
         }
     }
@@ -110,7 +110,8 @@ struct PayCommand: ParsableCommand {
     }
 
     private var namesSavedCard: Bool {
-        card.map { $0.hasPrefix("pm_") && !$0.hasPrefix("pm_card_") } ?? false
+        card.map { $0.hasPrefix("card_") || $0.hasPrefix("pm_") && !$0.hasPrefix("pm_card_") }
+            ?? false
     }
 
     /// Sends a request about the card, and words a refusal for this command's options.
