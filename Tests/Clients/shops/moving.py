@@ -51,16 +51,26 @@ def test_djstripe_goes_on_for_three_months_and_each_period_is_billed_once(tmp_pa
             for name in renewing:
                 eventually(lambda name=name: len(periods(name)) >= 4, within=120)
 
+            states: dict[str, list[object]] = {}
+            event_counts = [0]
+
             def is_current() -> bool:
                 found = shop("subscriptions")
                 for trace in found["failed"]:
                     pytest.fail(trace)
-                return found["states"] == states
+                event_counts.append(found["event_count"])
+                if event_counts[-1] > event_counts[-2]:
+                    return False
+                for one in made:
+                    now = here.get(f"subscriptions/{one['id']}")
+                    end = now["items"]["data"][0]["current_period_end"]
+                    states[one["id"]] = [now["status"], end]
+                if shop("subscriptions")["states"] == states:
+                    return True
+                # The shop takes one event at a time. Those that timed out wait for their retries.
+                operate(demo, "clock", "advance", "10m")
+                return False
 
-            states = {}
-            for one in made:
-                now = here.get(f"subscriptions/{one['id']}")
-                states[one["id"]] = [now["status"], now["items"]["data"][0]["current_period_end"]]
             eventually(is_current, within=600)
             assert shop("rows") == before["rows"]
 

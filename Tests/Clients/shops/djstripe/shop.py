@@ -215,6 +215,7 @@ def after_move():
         failed = model("WebhookEventTrigger").objects.filter(processed=False)
         return {
             "failed": [it.traceback or "a signature is wrong" for it in failed[:1]],
+            "event_count": model("WebhookEventTrigger").objects.count(),
             "states": {
                 it.id: [it.status, it.stripe_data["items"]["data"][0]["current_period_end"]]
                 for it in model("Subscription").objects.all()
