@@ -179,8 +179,8 @@ FOR_ALL = (
 )
 FOR_SUPPORT = FOR_ALL.replace(" Reports,", "")
 FOR_DEVELOPERS = (
-    f"{FOR_ALL}, Webhooks, API keys, Apps, Firewall, Requests, Faults, Payment methods, Branding"
-    ", Privacy, Move from Stripe"
+    FOR_ALL.replace("Reports,", "Reports, Move from Stripe,")
+    + ", Webhooks, API keys, Apps, Firewall, Requests, Faults, Payment methods, Branding, Privacy"
 )
 ALL_ACTIONS = {"Refund", "Respond", "Edit", "Pay out", "Export", "Make a test payment"}
 
