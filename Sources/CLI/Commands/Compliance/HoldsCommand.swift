@@ -25,8 +25,10 @@ private struct HoldOptions: ParsableArguments {
     @OptionGroup var output: OutputOption
 
     func send(_ change: HoldInput.Action) throws {
+        // Of the imported objects, only a customer can be held.
+        let held = id.hasPrefix("cus_") ? try owner.native(id) : id
         let answer = try node.change(
-            change, HoldInput(id: try owner.native(id), matter: matter),
+            change, HoldInput(id: held, matter: matter),
             remedy: "sunny compliance holds list shows the holds")
         output.tell(["result": answer.line], answer.line, warning: answer.warning)
     }
