@@ -10,7 +10,7 @@ from support.processors import ACCOUNTS
 
 Object = dict[str, Any]
 
-# What `subscribe` can make without a move of the clock. `ending` is active until its period's end.
+# The states that `subscribe` makes at once. `ending` is active until its period's end.
 STATES = (
     *("active", "trialing", "ending", "past_due", "unpaid", "paused", "canceled"),
     *("incomplete", "incomplete_expired"),

@@ -116,7 +116,7 @@ enum StripeCustomers {
         return .string(id)
     }
 
-    /// A method that is detached is nobody's default any more.
+    /// Clears the defaults that name a detached method.
     static func forget(_ method: String, of id: String, _ book: inout StripeBook) {
         if var customer = book.find(.customers, id),
             customer["invoice_settings"]["default_payment_method"].text == method
