@@ -52,6 +52,8 @@ struct CardNumberSearchTests {
             // Idempotency keys of the SDK.
             "9340f32c-76ab-4294-9820-130511541826", "25f8c787-8ff2-4427-9426-097284155e9c",
             "952bd94b-5241-4211-9738-68049500d7af", "39979060-1909-494e-8991-56ca991e6ab0",
+            // Random letters that spell a card word.
+            "ad46ca01-1400-4cc5-9b02-579369213361", "ad46ca0114004cc5b02f579369213361",
         ])
     func notFound(_ text: String) {
         #expect(!CardNumber.appears(in: text))

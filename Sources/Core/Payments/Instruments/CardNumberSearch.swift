@@ -346,6 +346,7 @@ private struct CardNumberSearch {
 
     private func subject(of range: Range<Int>) -> Subject? {
         let bytes = text.bytes
+        guard !isInRandomID(range) else { return .identifier }
         let after = Self.words(bytes[range.upperBound...].prefix(Self.reach))
         if after.prefix(4).contains(where: { Self.securityWords.contains($0) }) { return .card }
         let before = bytes[..<range.lowerBound].suffix(Self.reach)
@@ -359,6 +360,21 @@ private struct CardNumberSearch {
         let names = Self.words(name.utf8)
         if names.contains(where: { Self.isCardWord($0) }) { return .card }
         return names.contains(where: { Self.isIdentifierWord($0) }) ? .identifier : nil
+    }
+
+    /// Whether the digits are the last group of a UUID, or lie in 32 or more hexadecimal digits.
+    /// The letters of those spell `cc` by chance.
+    private func isInRandomID(_ range: Range<Int>) -> Bool {
+        func isHex(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 || (byte | 0x20) &- 0x61 < 6 }
+        let before = text.bytes[..<range.lowerBound].suffix(32)
+        let after = text.bytes[range.upperBound...].prefix(32)
+        guard text.bytes[range].allSatisfy(isHex) else { return false }
+        let around = before.reversed().prefix(while: isHex).count + after.prefix(while: isHex).count
+        guard around + range.count < 32 else { return true }
+        return range.count == 12 && before.count >= 24
+            && before.suffix(24).enumerated().allSatisfy { place, byte in
+                place >= 8 && place % 5 == 3 ? byte == UInt8(ascii: "-") : isHex(byte)
+            }
     }
 
     /// The words of ASCII letters in lower case, cut where a small letter is followed by a capital.
