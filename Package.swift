@@ -312,7 +312,7 @@ let server = layer(
             "CardFiles",
             [
                 "CardText", "Cluster", "Environment", "Gateway", "Links", "Payments",
-                "Primitives", "StateStore", "Topology", "Vault", crypto,
+                "Primitives", "StateStore", "StoredCards", "Topology", "Vault", crypto,
             ]),
         .target(name: "CDocuments", sources: ["document.c"]),
         .target(name: "CWebAssets", sources: ["assets.c"]),

@@ -361,6 +361,26 @@ def test_a_files_number_joins_its_card(
     assert [it["reason"] for it in imported(content)[1:3]] == ["deleted", "deleted"]
 
 
+def test_a_file_does_not_bring_back_a_card_that_was_detached_before(
+    shop: ProcessorDemo, v1: Any, own: Processor, tmp_path: Path
+) -> None:
+    outside, again = save_outside(own), save_outside(own)
+    saved, name = save(v1, own)
+    references = [outside, saved.card.processor.to_dict(), again]
+    for method in (attach(v1, bring_in(v1, outside)), saved, attach(v1, bring_in(v1, again))):
+        v1.payment_methods.detach(method.id)
+    await_removal(own, name)
+    second = attach(v1, bring_in(v1, again))
+    content = stripe_cards(
+        {"id": it["customer"], "card.id": it["payment_method"], "card.number": cards.VISA}
+        for it in references
+    )
+    merchant = v1.accounts.retrieve_current().id
+    eventually(lambda: merchant in json.dumps(operate(shop, "merchants", "list")))
+    lines = importer(shop, merchant, tmp_path)(content)
+    assert [it["payment_method"] or it["reason"] for it in lines] == [*["deleted"] * 2, second.id]
+
+
 def test_a_closed_merchants_cards_go_after_a_week(shop: ProcessorDemo, shared: Processor) -> None:
     closed, reopened = Merchant(shop), Merchant(shop)
     (_, stays), (_, goes) = save(reopened.v1, shared), save(closed.v1, shared)

@@ -4,6 +4,7 @@ import Gateway
 import Payments
 import Primitives
 import StateStore
+import StoredCards
 
 /// A row with its number in clear, for the time of one entry.
 struct OpenRow: Sendable {
@@ -12,25 +13,12 @@ struct OpenRow: Sendable {
     let instrument: Instrument
 }
 
-/// The record that an id in a file stands for, which need not exist yet.
-struct RowTarget: Sendable {
-    let id: RecordID
-    /// The file's id, where the shop can go on using it.
-    var alias: String?
-    /// The record that has the file's id as its own, if the owner has it.
-    var native: RecordID?
-
-    var aliasID: RecordID? { alias.map { _ in RecordID(.alias, id.stem) } }
-    var records: [RecordID] { [id, aliasID, native].compactMap { $0 } }
-}
-
 /// A row with its customer and its method.
 struct PlacedRow: Sendable {
     let open: OpenRow
     var customer: RowTarget
     var method: RowTarget
-    /// An alias without a foreign id, for a method that has none of the file's. It leads the next
-    /// import to the method, which no search finds once it is detached, and it outlives the method.
+    /// The trail of the method that the file names.
     let trail: RecordID
 }
 
@@ -83,24 +71,11 @@ struct RowFinder: Sendable {
         let mandate = if case .debit(let reference, _, _) = row.kind { reference } else { "" }
         let facts = [open.instrument.fingerprint, mandate, row.customer].joined(separator: "\n")
         let method =
-            row.method.map { target($0, .method, prefixes: ["pm_", "card_", "src_"]) }
+            row.method.map { RowTarget(method: $0, of: owner) }
             ?? RowTarget(id: RecordID(.method, owner.stem(of: "file number:\(facts)")))
-        // On the page of the method's alias, and without the mark of an imported id.
-        let stem = IdentifierStem(String(method.id.stem.text.dropLast()) + "0") ?? method.id.stem
         return PlacedRow(
-            open: open, customer: target(row.customer, .customer, prefixes: ["cus_"]),
-            method: method, trail: RecordID(.alias, stem))
-    }
-
-    private func target(_ id: String, _ kind: RecordKind, prefixes: [String]) -> RowTarget {
-        let rest = prefixes.first(where: id.hasPrefix).map { id.dropFirst($0.count) }
-        let native = rest.flatMap { IdentifierStem($0) }
-        if rest != nil, native == nil, ProcessorFacts.isWord(id), !id.hasPrefix("pm_card_") {
-            return RowTarget(id: RecordID(kind, owner.stem(ofImported: id)), alias: id)
-        }
-        return RowTarget(
-            id: RecordID(kind, owner.stem(of: "file \(kind.rawValue):\(id)")),
-            native: native.map { RecordID(kind, $0) })
+            open: open, customer: RowTarget(customer: row.customer, of: owner), method: method,
+            trail: method.trail)
     }
 
     private func resolved(_ target: RowTarget) async -> RowTarget {

@@ -48,7 +48,9 @@ private struct BringInCard: RecordCommand {
     let order: CardImport
     let card: ProcessorCard
 
-    func lanes(in context: CommandContext) -> [Lane] { [.settings(context.owner.merchant)] }
+    func lanes(in context: CommandContext) -> [Lane] {
+        [.record(CardTrail(order.name, of: context.owner).id), .settings(context.owner.merchant)]
+    }
 
     func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let (shard, owner) = (context.shard, context.owner)
@@ -63,7 +65,8 @@ private struct BringInCard: RecordCommand {
             merchant: owner.merchant, isLive: owner.isLive, created: shard.clock.nextStamp(),
             instrument: .card(card.facts(at: order.link, payee: .merchant, origin: .broughtIn)),
             sealedCard: [], billing: order.billing, metadata: order.metadata)
-        return .commit([.methodCreated(method)], showing: .method(method))
+        let trail = await CardTrail(order.name, of: owner).facts(leadingTo: method.id, in: shard)
+        return .commit(trail + [.methodCreated(method)], showing: .method(method))
     }
 }
 

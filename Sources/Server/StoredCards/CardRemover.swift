@@ -42,7 +42,7 @@ actor CardRemover: LoopActor {
         let (link, name) = (entry.reference.link, entry.reference.name)
         // A payment that was adopted after a restore has a method of its own for a card that pays.
         if await shard.replica.storedCards(named: name).contains(where: { $0.released == nil }) {
-            return await end(entry)
+            return await drop(entry)
         }
         guard await isReachable(entry) else {
             guard age >= Self.unreachableMillisecondsMax else { return fail(entry) }
@@ -63,7 +63,13 @@ actor CardRemover: LoopActor {
         shard.onNotice(.cardNotRemoved(entry.method, link: entry.reference.link))
     }
 
+    /// From here on the trail, and no longer the entry, leads a card file's row to the method.
     private func end(_ entry: StoredCardEntry) async {
+        let trail = CardTrail(entry.reference.name, of: entry.owner)
+        if await trail.lead(to: entry.method, in: shard) { await drop(entry) }
+    }
+
+    private func drop(_ entry: StoredCardEntry) async {
         forget(entry.method)
         await shard.remove(.storedCard(entry), in: .method(entry.method))
     }
