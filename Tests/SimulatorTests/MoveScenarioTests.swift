@@ -12,6 +12,7 @@ import Testing
             #expect(verdict.counts["period_billed_here"] ?? 0 > 5, "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
-        #expect(Set(["left_at_stripe", "restored", "resumed_at_stripe"]).subtracting(seen) == [])
+        let expected: Set = ["late_registration", "left_at_stripe", "restored", "resumed_at_stripe"]
+        #expect(expected.subtracting(seen) == [])
     }
 }

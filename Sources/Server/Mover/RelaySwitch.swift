@@ -19,6 +19,9 @@ struct RelaySwitch {
     private var mending: MoveOrder?
     private var order: MoveOrder { mending ?? move.run.order }
 
+    /// The keys for the endpoints of one run. A run needs a second only after a fault.
+    private static let keyCount = 4
+
     init(source: Source, move: Move) { (self.source, self.move) = (source, move) }
 
     private typealias Survey = (
@@ -36,16 +39,12 @@ struct RelaySwitch {
         let (endpoints, names, version) = try await survey()
         guard let own = move.relay.own, endpoints.isEnabled(own.id) else {
             try await set(.registering(names))
-            // Stripe shows a secret only once, so an endpoint from before a crash is of no use.
-            for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
             let write = endpoints.registering(names, origin: order.origin, version: version)
-            guard let made = try await send(write), let id = made.sourceID,
-                let secret = made["secret"].text
-            else {
+            guard let own = try await register(write) else {
                 if names.old.map(endpoints.isEnabled) != false { try await set(.off) }
                 throw .stop(.endpointRefused)
             }
-            return try await set(.disabling(names, .init(id: id, secret: secret)))
+            return try await set(.disabling(names, own))
         }
         if let old = names.old, endpoints.isEnabled(old) {
             try await set(.disabling(names, own))
@@ -54,6 +53,28 @@ struct RelaySwitch {
             }
         }
         try await set(.on(names, own))
+    }
+
+    /// Makes the gateway's only endpoint; nil if Stripe rejects it. Every try of a run goes through
+    /// the same keys in their order, so that a call that arrives late makes no second endpoint.
+    private func register(_ write: SourceWrite) async throws(SourceFault) -> Move.Relay.Own? {
+        for number in 0...Self.keyCount {
+            let isLast = number == Self.keyCount
+            let seed = isLast ? nil : Array("\(move.run.number) \(number)".utf8)
+            let answer = try await answer(to: write, seed: seed)
+            // Stripe repeats an error for its key, and also an endpoint that is deleted by now.
+            if answer.status >= 500 { continue }
+            guard let made = try Self.read(answer), let id = made.sourceID,
+                let secret = made["secret"].text
+            else { return nil }
+            let endpoints = try await list()
+            // Stripe shows a secret only once, so any other endpoint of ours is of no use.
+            for other in endpoints.own where other != id || !endpoints.isEnabled(id) {
+                _ = try await send(SourceEndpoints.deleting(other))
+            }
+            if endpoints.isEnabled(id) { return .init(id: id, secret: secret) }
+        }
+        throw .silent
     }
 
     /// Lets Stripe's events reach the shop again. A failure is only a finding, as the copy has to
@@ -139,8 +160,17 @@ struct RelaySwitch {
 
     /// Nil if Stripe rejects it. Each follows from a new list, so it needs no earlier key.
     private func send(_ write: SourceWrite) async throws(SourceFault) -> JSONValue? {
-        let audit = SourceAudit(source, by: move.run.maker)
-        let answer = try await audit.send(write, seed: source.shard.random.bytes(16))
+        try Self.read(await answer(to: write, seed: nil))
+    }
+
+    private func answer(to write: SourceWrite, seed: [UInt8]?) async throws(SourceFault)
+        -> WebAnswer
+    {
+        try await SourceAudit(source, by: move.run.maker)
+            .send(write, seed: seed ?? source.shard.random.bytes(16))
+    }
+
+    private static func read(_ answer: WebAnswer) throws(SourceFault) -> JSONValue? {
         switch answer.status {
         case 400, 404: return nil
         case 401, 403: throw .stop(.keyRefused)

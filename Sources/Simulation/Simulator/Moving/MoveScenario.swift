@@ -50,6 +50,7 @@ private final class MoveRun: @unchecked Sendable {
     private let shop: MovingShop
     /// The faults that are left for the present step.
     private var faultCount = 0
+    private var listingCount = 0
     /// From its making until the restore.
     private var backup: String?
     /// The destination at that time, where the restore is to lose all that came later.
@@ -201,6 +202,17 @@ private final class MoveRun: @unchecked Sendable {
 
     /// Draws a fault for a call that is about to act. A later kill meets the commits behind it.
     private func disturb(_ request: WebRequest) -> CallFault? {
+        if request.method == "GET", request.path == "/v1/webhook_endpoints" {
+            listingCount += 1
+            // The registration follows the third listing, and then comes after its own retry.
+            if listingCount == 3, world.seed % 4 == 3 {
+                count("late_registration")
+                world.schedule(after: .zero) { [self] in
+                    processor.tell("stall \(Self.stall) count 1")
+                }
+                return nil
+            }
+        }
         guard faultCount > 0, chance(request.isOfMove ? 6 : 40),
             let fault = Fault.allCases.randomElement(using: &world.random)
         else { return nil }
