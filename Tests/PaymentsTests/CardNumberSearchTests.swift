@@ -25,6 +25,8 @@ struct CardNumberSearchTests {
             // Near a word of cards, where less is enough.
             "card no. 6228480123456790013", "PAN: 2612262205456009", "pan=4539578763621486",
             "order 4539578763621486 exp 12/27", "CreditCard 4539578763621486",
+            // A chip's track data.
+            "4539578763621486D27122010000012300000F", "card 4539578763621486d2712201000001230",
         ])
     func found(_ text: String) {
         #expect(CardNumber.appears(in: text))

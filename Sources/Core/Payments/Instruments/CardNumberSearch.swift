@@ -363,14 +363,17 @@ private struct CardNumberSearch {
     }
 
     /// Whether the digits are the last group of a UUID, or lie in 32 or more hexadecimal digits.
-    /// The letters of those spell `cc` by chance.
+    /// The letters before them spell `cc` by chance. Not at the front: a chip's track data has its
+    /// number there, and goes on with `D` and digits.
     private func isInRandomID(_ range: Range<Int>) -> Bool {
         func isHex(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 || (byte | 0x20) &- 0x61 < 6 }
         let before = text.bytes[..<range.lowerBound].suffix(32)
         let after = text.bytes[range.upperBound...].prefix(32)
         guard text.bytes[range].allSatisfy(isHex) else { return false }
-        let around = before.reversed().prefix(while: isHex).count + after.prefix(while: isHex).count
-        guard around + range.count < 32 else { return true }
+        let leading = before.reversed().prefix(while: isHex).count
+        if leading > 0, leading + range.count + after.prefix(while: isHex).count >= 32 {
+            return true
+        }
         return range.count == 12 && before.count >= 24
             && before.suffix(24).enumerated().allSatisfy { place, byte in
                 place >= 8 && place % 5 == 3 ? byte == UInt8(ascii: "-") : isHex(byte)
