@@ -12,7 +12,9 @@ import Testing
             #expect(verdict.counts["period_billed_here"] ?? 0 > 5, "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
-        let expected: Set = ["late_registration", "left_at_stripe", "restored", "resumed_at_stripe"]
+        let expected: Set = [
+            "late_registration", "left_at_stripe", "restored", "resumed_at_stripe",
+        ]
         #expect(expected.subtracting(seen) == [])
     }
 }
