@@ -208,6 +208,9 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Imported ids, the move from Stripe, and card files.
     case moving
 
+    /// Shorter forms of a payment's entries, rows and frames.
+    case leanPayments
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -244,6 +247,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .cardReferences, .processorSetups: .twentySecond
         case .billing: .twentyThird
         case .moving: .twentyFourth
+        case .leanPayments: .twentyFifth
         }
     }
 }

@@ -36,7 +36,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let twentySecond = ClusterVersion(rawValue: 22)
     public static let twentyThird = ClusterVersion(rawValue: 23)
     public static let twentyFourth = ClusterVersion(rawValue: 24)
-    public static let newest = twentyFourth
+    public static let twentyFifth = ClusterVersion(rawValue: 25)
+    public static let newest = twentyFifth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
