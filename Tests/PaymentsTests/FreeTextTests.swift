@@ -11,8 +11,8 @@ struct FreeTextTests {
             "DiscountSource", "Tax", "Mandate.formerCreditor",
         ],
         "written for bank statements": [
-            "PaymentTerms.statementDescriptor", "PaymentTerms.statementDescriptorSuffix",
-            "TermsDetails.statementText", "Mandate.reference", "Options.mandatePrefix",
+            "TermsParts.statementDescriptor", "TermsParts.statementDescriptorSuffix",
+            "TermsDetails.inlineStatementText", "Mandate.reference", "Options.mandatePrefix",
         ],
         "shown on receipts": [
             "CardFacts.lastFour", "BankAccountFacts.lastFour", "PhoneFacts.lastFour",
@@ -33,9 +33,9 @@ struct FreeTextTests {
         "figures of a model, without a name or an address": ["RiskDecision.evidence"],
         "made by the gateway, or taken from its configuration": [
             "AcquirerTrace.link", "Candidate.link", "Route.policy", "Route.rule", "Route.shadow",
-            "CheckoutSession.form", "CheckoutTerms.origin", "Redirect.origin",
-            "PaymentCreated.clientSecret", "SetupCreated.clientSecret",
-            "TermsDetails.receiptOrigin", "Acceptance.testPage", "OfflineFacts.device",
+            "CheckoutSession.form", "CheckoutTerms.origin", "Redirect.inlineOrigin",
+            "PaymentCreated.inlineSecret", "SetupCreated.clientSecret",
+            "TermsDetails.inlineReceiptOrigin", "Acceptance.testPage", "OfflineFacts.device",
         ],
     ]
 
@@ -228,12 +228,14 @@ private struct TextCensus {
     var unproven: Set<String> { declared.subtracting(filled).subtracting(visited) }
 
     mutating func add(_ value: Any, in field: String = "") {
+        if let inline = value as? InlineText { return add(inline.text, in: field) }
         var held: Any.Type = type(of: value)
         while held != [UInt8].self, let wrapper = held as? any Wrapper.Type {
             held = wrapper.wrapped
         }
         guard !Self.isPlain(held) else { return }
-        let isText = held == String.self || held == [UInt8].self || held == MetadataEntry.self
+        let texts: [Any.Type] = [String.self, InlineText.self, [UInt8].self, MetadataEntry.self]
+        let isText = texts.contains { $0 == held }
         let name = isText ? field : "\(held)"
         guard !skipping.contains(name) else { return _ = skipped.insert(name) }
         let mirror = Mirror(reflecting: value)

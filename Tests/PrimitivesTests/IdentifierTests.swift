@@ -100,6 +100,19 @@ struct IdentifierTests {
         #expect(timed == plain.prefix(3) + "1Aaz" + plain.dropFirst(7))
     }
 
+    @Test("a stem takes only digits of base 62, in each place and each form")
+    func everyByte() {
+        for place in 3..<IdentifierStem.characterCount {
+            for byte in UInt8.min...UInt8.max {
+                var bytes = Array("0v9azAZ09azAZ09az".utf8)
+                bytes[place] = byte
+                let stem = try? IdentifierStem(encoded: bytes)
+                #expect((stem != nil) == Base62.alphabet.contains(byte))
+                #expect(IdentifierStem(utf8: bytes) == stem)
+            }
+        }
+    }
+
     @Test("base 36 has a fixed width and drops what does not fit")
     func base36() {
         #expect(Base36.text(0, width: 3) == "000")

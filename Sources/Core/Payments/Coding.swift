@@ -32,28 +32,19 @@ extension ByteReader {
         throws(DecodingError)
         -> Value?
     {
-        var ahead = self
-        guard try ahead.readByte() == regionalTag else { return nil }
-        self = ahead
-        return try field(type)
+        try readTag(regionalTag) ? try field(type) : nil
     }
 
     mutating func readShopPrefix<Value: BinaryField>(_ type: Value.Type) throws(DecodingError)
         -> Value?
     {
-        var ahead = self
-        guard try ahead.readByte() == shopTag else { return nil }
-        self = ahead
-        return try field(type)
+        try readTag(shopTag) ? try field(type) : nil
     }
 
     package mutating func readBillingPrefix<Value: BinaryField>(_ type: Value.Type)
         throws(DecodingError) -> Value?
     {
-        var ahead = self
-        guard try ahead.readByte() == billingTag else { return nil }
-        self = ahead
-        return try field(type)
+        try readTag(billingTag) ? try field(type) : nil
     }
 
     /// One byte that is the raw value of an enumeration.

@@ -25,7 +25,7 @@ public struct Country: Hashable, Sendable, CustomStringConvertible {
 
     /// Two capitals: `DE`.
     public var code: String {
-        String(decoding: [UInt8(letters >> 8), UInt8(letters & 0xFF)], as: UTF8.self)
+        withUnsafeBytes(of: letters.bigEndian) { String(decoding: $0, as: UTF8.self) }
     }
 
     /// Three capitals: `DEU`.

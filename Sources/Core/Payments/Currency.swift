@@ -6,7 +6,8 @@ public struct Currency: Hashable, Comparable, Sendable {
     private let row: UInt8
 
     /// The currency of a three-letter code in either case; nil when it is unknown.
-    public init?(code: some StringProtocol) {
+    @_specialize(where Text == String)
+    public init?<Text: StringProtocol>(code: Text) {
         guard let packed = Self.pack(code),
             let row = Self.table.firstIndex(where: { $0.packedCode == packed })
         else { return nil }

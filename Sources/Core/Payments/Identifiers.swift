@@ -89,15 +89,6 @@ public struct PartID: Hashable, Sendable {
     }
 }
 
-extension IdentifierStem {
-    @_specialize(where Text == String)
-    package init?<Text: StringProtocol>(prefix: String, _ text: Text) {
-        let bytes = Array(text.utf8)
-        guard bytes.starts(with: prefix.utf8) else { return nil }
-        self.init(utf8: bytes.dropFirst(prefix.utf8.count))
-    }
-}
-
 extension MerchantID: BinaryCodable {
     public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
     public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }

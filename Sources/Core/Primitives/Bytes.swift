@@ -62,17 +62,25 @@ public struct ByteWriter: Sendable {
     public mutating func writeFixed<Integer: FixedWidthInteger & UnsignedInteger>(
         _ value: Integer
     ) {
-        withUnsafeBytes(of: value.littleEndian) { storage.append(contentsOf: $0) }
+        withUnsafeBytes(of: value.littleEndian) { write(raw: $0) }
     }
 
     /// An unsigned LEB128 varint, 1 to 10 bytes.
     public mutating func writeVarint(_ value: UInt64) {
-        var word = value
-        while word >= 0x80 {
-            storage.append(UInt8(truncatingIfNeeded: word) | 0x80)
-            word >>= 7
-        }
-        storage.append(UInt8(word))
+        if value < 0x80 { return write(UInt8(value)) }
+        writeLongVarint(value)
+    }
+
+    /// Gathers up to eight bytes in a word, and appends them at once.
+    @inline(never)
+    private mutating func writeLongVarint(_ value: UInt64) {
+        let count = min(8, (70 - value.leadingZeroBitCount) / 7)
+        var word: UInt64 = 0x8080_8080_8080_8080
+        for place in 0..<8 { word |= (value &>> (7 * place) & 0x7F) &<< (8 * place) }
+        let rest = value >> 56
+        if rest == 0 { word ^= 0x80 &<< (8 * (count - 1)) }
+        withUnsafeBytes(of: word.littleEndian) { write(raw: .init(rebasing: $0[..<count])) }
+        if rest != 0 { writeVarint(rest) }
     }
 
     /// A signed integer as a zigzag varint.
@@ -82,15 +90,27 @@ public struct ByteWriter: Sendable {
 
     /// Bytes with their count in front as a varint.
     public mutating func write(_ value: [UInt8]) {
-        writeVarint(UInt64(value.count))
-        storage.append(contentsOf: value)
+        value.withUnsafeBytes { write(counted: $0) }
     }
 
     /// Text as UTF-8 with its byte count in front.
     public mutating func write(_ value: String) {
-        writeVarint(UInt64(value.utf8.count))
-        var value = value
-        value.withUTF8 { storage.append(contentsOf: $0) }
+        let written: Void? = value.utf8.withContiguousStorageIfAvailable {
+            write(counted: UnsafeRawBufferPointer($0))
+        }
+        if written == nil { write(Array(value.utf8)) }
+    }
+
+    mutating func write(counted bytes: UnsafeRawBufferPointer) {
+        writeVarint(UInt64(bytes.count))
+        if !bytes.isEmpty { write(raw: bytes) }
+    }
+
+    /// All runs of bytes pass here, so that there is one copy of the code, which stays in the
+    /// processor's cache.
+    @usableFromInline @inline(never)
+    mutating func write(raw bytes: UnsafeRawBufferPointer) {
+        storage.append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
     }
 
     /// Writes the output of `body` with its byte count in front, as a fixed 32-bit integer. The
@@ -112,7 +132,10 @@ public struct ByteWriter: Sendable {
     /// Bytes as they are, without a count.
     @inlinable
     public mutating func writeRaw(_ value: some Sequence<UInt8>) {
-        storage.append(contentsOf: value)
+        let written: Void? = value.withContiguousStorageIfAvailable {
+            write(raw: UnsafeRawBufferPointer($0))
+        }
+        if written == nil { storage.append(contentsOf: value) }
     }
 
     /// A flag and, when there is one, the value.
@@ -150,15 +173,22 @@ public struct ByteReader: Sendable {
     }
 
     /// The number of bytes consumed so far.
-    public var offset: Int { position - bytes.startIndex }
+    @inlinable public var offset: Int { position - bytes.startIndex }
 
     /// Bytes not yet consumed.
-    public var remainingCount: Int { bytes.endIndex - position }
+    @inlinable public var remainingCount: Int { bytes.endIndex - position }
 
     public mutating func readByte() throws(DecodingError) -> UInt8 {
         guard position < bytes.endIndex else { throw .truncated(offset: offset) }
         defer { position += 1 }
         return bytes[position]
+    }
+
+    /// Takes the next byte if it is `tag`.
+    public mutating func readTag(_ tag: UInt8) throws(DecodingError) -> Bool {
+        if try readByte() == tag { return true }
+        position -= 1
+        return false
     }
 
     public mutating func readBool() throws(DecodingError) -> Bool {
@@ -176,22 +206,21 @@ public struct ByteReader: Sendable {
         let width = Integer.bitWidth / 8
         guard remainingCount >= width else { throw .truncated(offset: offset) }
         var word: Integer = 0
-        for index in (0..<width).reversed() {
-            word = (word << 8) | Integer(bytes[position + index])
-        }
-        position += width
-        return word
+        withUnsafeMutableBytes(of: &word) { copyNext(to: $0) }
+        return Integer(littleEndian: word)
     }
 
     public mutating func readVarint() throws(DecodingError) -> UInt64 {
-        var word: UInt64 = 0
-        for shift in stride(from: UInt64(0), to: 64, by: 7) {
+        let first = try readByte()
+        var word = UInt64(first & 0x7F)
+        if first < 0x80 { return word }
+        for shift in stride(from: UInt64(7), to: 64, by: 7) {
             let byte = try readByte()
             let part = UInt64(byte & 0x7F)
             guard shift < 63 || part <= 1 else {
                 throw .invalid(what: "varint", offset: offset - 1)
             }
-            word |= part << shift
+            word |= part &<< shift
             if byte < 0x80 { return word }
         }
         throw .invalid(what: "varint", offset: offset)
@@ -215,8 +244,7 @@ public struct ByteReader: Sendable {
     }
 
     public mutating func readSlice() throws(DecodingError) -> ArraySlice<UInt8> {
-        let count = try readCount(elementByteCountMin: 1)
-        return try readRaw(count)
+        try readRaw(try readCount())
     }
 
     /// Reads the output of `writeCounted`.
@@ -225,21 +253,40 @@ public struct ByteReader: Sendable {
     }
 
     public mutating func readBytes() throws(DecodingError) -> [UInt8] {
-        Array(try readSlice())
+        try readInPlace { Array($0) }
     }
 
     public mutating func readString() throws(DecodingError) -> String {
         let start = offset
-        let slice = try readSlice()
-        // Nearly all text is ASCII, which is text whatever it is, and decoded fastest as such.
-        let ascii = slice.withUnsafeBufferPointer { bytes in
-            bytes.reduce(0, |) < 0x80 ? String(decoding: bytes, as: UTF8.self) : nil
+        let text = try readInPlace { bytes in
+            // Nearly all text is ASCII, which is text whatever it is, and decoded fastest as such.
+            bytes.reduce(0, |) < 0x80
+                ? String(decoding: bytes, as: UTF8.self) : String(validating: bytes, as: UTF8.self)
         }
-        if let ascii { return ascii }
-        guard let text = String(validating: slice, as: UTF8.self) else {
-            throw .invalid(what: "UTF-8", offset: start)
-        }
+        guard let text else { throw .invalid(what: "UTF-8", offset: start) }
         return text
+    }
+
+    /// Lends bytes that have their count in front. A slice would retain all of them.
+    @inline(__always)
+    mutating func readInPlace<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result)
+        throws(DecodingError) -> Result
+    {
+        let count = try readCount()
+        let place = offset..<(offset + count)
+        position += count
+        return bytes.withUnsafeBufferPointer { body(UnsafeBufferPointer(rebasing: $0[place])) }
+    }
+
+    /// - Precondition: so many bytes remain.
+    @inlinable @inline(__always)
+    mutating func copyNext(to target: UnsafeMutableRawBufferPointer) {
+        let start = position - bytes.startIndex
+        precondition(target.count <= bytes.endIndex - position)
+        bytes.withUnsafeBytes {
+            target.copyMemory(from: .init(rebasing: $0[start..<(start + target.count)]))
+        }
+        position += target.count
     }
 
     /// Exactly `count` bytes.
@@ -260,7 +307,8 @@ public struct ByteReader: Sendable {
     public mutating func readArray<Element>(
         _ body: (inout ByteReader) throws(DecodingError) -> Element
     ) throws(DecodingError) -> [Element] {
-        let count = try readCount(elementByteCountMin: 1)
+        let count = try readCount()
+        guard count > 0 else { return [] }
         var elements: [Element] = []
         elements.reserveCapacity(min(count, 1024))
         for _ in 0..<count { elements.append(try body(&self)) }
@@ -281,12 +329,13 @@ public struct ByteReader: Sendable {
         guard remainingCount == 0 else { throw .trailing(offset: offset) }
     }
 
+    /// Reads the count of elements, each of which has a byte at least.
     @usableFromInline
-    mutating func readCount(elementByteCountMin: Int) throws(DecodingError) -> Int {
+    mutating func readCount() throws(DecodingError) -> Int {
         let start = offset
-        guard let count = Int(exactly: try readVarint()),
-            count <= remainingCount / elementByteCountMin
-        else { throw .truncated(offset: start) }
+        guard let count = Int(exactly: try readVarint()), count <= remainingCount else {
+            throw .truncated(offset: start)
+        }
         return count
     }
 }

@@ -51,25 +51,31 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
             set(Self.slotDigit(slot.rawValue >> UInt16(shift) & 31), at: count)
             count += 1
         }
-        // A byte of 248 or more is thrown away, so that every character is equally likely.
-        while count < Self.characterCount {
-            for byte in random.bytes(16) where byte < 248 && count < Self.characterCount {
-                set(Base62.alphabet[Int(byte) % 62], at: count)
-                count += 1
-            }
+        Base62.draw(Self.characterCount - count, from: random) { digit in
+            set(digit, at: count)
+            count += 1
         }
         guard let time else { return }
         head &= ~0xFF_FFFF_FF00
         var rest = time.milliseconds.magnitude / 4000
         for place in (0..<4).reversed() {
-            set(Base62.alphabet[Int(rest % 62)], at: Self.slotCharacterCount + place)
+            set(Base62.digit(UInt8(rest % 62)), at: Self.slotCharacterCount + place)
             rest /= 62
         }
     }
 
     /// Reads a stem; nil when it is not one.
-    public init?(_ text: some StringProtocol) {
+    @_specialize(where Text == String)
+    public init?<Text: StringProtocol>(_ text: Text) {
         self.init(utf8: text.utf8)
+    }
+
+    /// Reads a stem behind a prefix.
+    @_specialize(where Text == String)
+    public init?<Text: StringProtocol>(prefix: String, _ text: Text) {
+        var bytes = text.utf8.makeIterator()
+        for expected in prefix.utf8 where bytes.next() != expected { return nil }
+        self.init(utf8: IteratorSequence(bytes))
     }
 
     /// Reads a stem from its bytes; nil when they are not those of one.
@@ -77,7 +83,7 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
     public init?<Text: Sequence<UInt8>>(utf8 bytes: Text) {
         var count = 0
         for byte in bytes {
-            guard count < Self.characterCount, Base62.value(of: byte) != nil,
+            guard count < Self.characterCount, Base62.isDigit(byte),
                 count >= Self.slotCharacterCount || Self.slotValue(of: byte) != nil
             else { return nil }
             set(byte, at: count)
@@ -93,14 +99,15 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
     public func text(prefix: String, suffix: String = "") -> String {
         let count = prefix.utf8.count + Self.characterCount + suffix.utf8.count
         return String(unsafeUninitializedCapacity: count) { buffer in
-            let start = buffer.initialize(from: prefix.utf8).1
-            withBytes {
-                UnsafeMutableRawBufferPointer(
-                    rebasing: UnsafeMutableRawBufferPointer(buffer)[start...]
-                )
-                .copyMemory(from: $0)
+            var rest = UnsafeMutableRawBufferPointer(buffer)
+            func add(_ bytes: UnsafeRawBufferPointer) {
+                rest.copyMemory(from: bytes)
+                rest = UnsafeMutableRawBufferPointer(rebasing: rest[bytes.count...])
             }
-            _ = buffer[(start + Self.characterCount)...].initialize(from: suffix.utf8)
+            var (prefix, suffix) = (prefix, suffix)
+            prefix.withUTF8 { add(UnsafeRawBufferPointer($0)) }
+            withBytes(add)
+            if !suffix.isEmpty { suffix.withUTF8 { add(UnsafeRawBufferPointer($0)) } }
             return count
         }
     }
@@ -157,7 +164,7 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
 
 extension IdentifierStem: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        withBytes { writer.writeRaw($0) }
+        withBytes { writer.write(raw: $0) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -166,10 +173,9 @@ extension IdentifierStem: BinaryCodable {
         head = try reader.readFixed(UInt64.self).byteSwapped
         middle = try reader.readFixed(UInt64.self).byteSwapped
         last = try reader.readByte()
-        let isStem = withBytes { bytes in
-            bytes.allSatisfy(Base62.isDigit)
-                && bytes[..<Self.slotCharacterCount].allSatisfy { Self.slotValue(of: $0) != nil }
-        }
+        let isStem =
+            Base62.areDigits(head) && Base62.areDigits(middle) && Base62.isDigit(last)
+            && (0..<Self.slotCharacterCount).allSatisfy { Self.slotValue(of: byte(at: $0)) != nil }
         guard isStem else { throw .invalid(what: "id", offset: start) }
     }
 }
@@ -197,16 +203,48 @@ public enum Base62 {
         return (low | high) & 1 == 1
     }
 
+    /// The same for all eight bytes of a word.
+    static func areDigits(_ word: UInt64) -> Bool {
+        let (ones, tops): (UInt64, UInt64) = (0x0101_0101_0101_0101, 0x8080_8080_8080_8080)
+        // Sets the top bit of each byte in the range. Bytes of ASCII carry nothing to the next.
+        func within(_ word: UInt64, _ low: UInt64, _ high: UInt64) -> UInt64 {
+            (word &+ ones &* (0x80 - low)) & ~(word &+ ones &* (0x7F - high))
+        }
+        let found = within(word, 0x30, 0x39) | within(word | ones &* 0x20, 0x61, 0x7A)
+        return word & tops == 0 && found & tops == tops
+    }
+
+    /// The digit of a value below 62.
+    static func digit(_ value: UInt8) -> UInt8 {
+        value &+ 48 &+ (value < 10 ? 0 : 7) &+ (value < 36 ? 0 : 6)
+    }
+
     /// `count` random digits.
     public static func random(_ count: Int, from source: some RandomSource) -> String {
-        var characters: [UInt8] = []
-        characters.reserveCapacity(count)
-        while characters.count < count {
-            for byte in source.bytes(16) where byte < 248 && characters.count < count {
-                characters.append(alphabet[Int(byte) % 62])
+        String(unsafeUninitializedCapacity: count) { digits in
+            var filled = 0
+            draw(count, from: source) { digit in
+                digits[filled] = digit
+                filled += 1
+            }
+            return filled
+        }
+    }
+
+    /// Takes two words at a time from the source; recorded seeds rely on that.
+    @inline(__always)
+    static func draw(_ count: Int, from source: some RandomSource, _ take: (UInt8) -> Void) {
+        var missing = count
+        while missing > 0 {
+            let (first, second) = (source.next(), source.next())
+            for place in 0..<16 where missing > 0 {
+                let byte = UInt8(truncatingIfNeeded: (place < 8 ? first : second) &>> (8 * place))
+                // A byte of 248 or more is thrown away, so that every digit is equally likely.
+                guard byte < 248 else { continue }
+                take(digit(byte % 62))
+                missing -= 1
             }
         }
-        return String(decoding: characters, as: UTF8.self)
     }
 }
 
@@ -217,7 +255,7 @@ public enum Base36 {
         String(unsafeUninitializedCapacity: width) { digits in
             var rest = value
             for place in (0..<width).reversed() {
-                digits[place] = Base62.alphabet[Int(rest % 36)]
+                digits[place] = Base62.digit(UInt8(rest % 36))
                 rest /= 36
             }
             return width

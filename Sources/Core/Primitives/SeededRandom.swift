@@ -9,16 +9,14 @@ public protocol RandomSource: Sendable {
 extension RandomSource {
     /// `count` random bytes.
     public func bytes(_ count: Int) -> [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(count)
-        while bytes.count < count {
-            var word = next()
-            for _ in 0..<min(8, count - bytes.count) {
-                bytes.append(UInt8(truncatingIfNeeded: word))
-                word >>= 8
+        [UInt8](unsafeUninitializedCapacity: count) { bytes, filled in
+            var word: UInt64 = 0
+            for place in 0..<count {
+                word = place % 8 == 0 ? next() : word >> 8
+                bytes.initializeElement(at: place, to: UInt8(truncatingIfNeeded: word))
             }
+            filled = count
         }
-        return bytes
     }
 }
 

@@ -44,10 +44,17 @@ public final class SensitiveBytes: @unchecked Sendable, CustomStringConvertible 
     }
 
     /// Hands the bytes to `body`; they are gone when it returns.
+    @inlinable
     public func read<Result, Failure: Error>(
         _ body: (UnsafeBufferPointer<UInt8>) throws(Failure) -> Result
     ) throws(Failure) -> Result {
-        try body(UnsafeBufferPointer(rebasing: UnsafeBufferPointer(buffer)[..<count]))
+        defer { withExtendedLifetime(self) {} }
+        return try body(filled)
+    }
+
+    @usableFromInline
+    var filled: UnsafeBufferPointer<UInt8> {
+        UnsafeBufferPointer(rebasing: UnsafeBufferPointer(buffer)[..<count])
     }
 
     /// Overwrites the bytes with zeros. Only for their one owner.

@@ -89,7 +89,11 @@ public struct Account: Hashable, Sendable {
     public let id: MerchantID
     public let created: Timestamp
     public private(set) var version: UInt64
-    public private(set) var settings: AccountSettings
+    public private(set) var settings: AccountSettings {
+        get { boxedSettings.value }
+        set { boxedSettings = Box(newValue) }
+    }
+    private var boxedSettings: Box<AccountSettings>
     /// By rising number; keys that ended long ago are dropped.
     public private(set) var keys: [APIKey]
     private var lastKeyNumber: Int
@@ -202,7 +206,7 @@ public struct Account: Hashable, Sendable {
         self.followsFiles = followsFiles
         self.id = id
         self.created = created
-        self.settings = settings
+        boxedSettings = Box(settings)
         version = 1
         keys = []
         lastKeyNumber = 0
@@ -364,7 +368,7 @@ extension Account: BinaryCodable {
         id = try reader.field()
         created = try reader.field()
         version = try reader.field()
-        settings = try reader.field()
+        boxedSettings = Box(try reader.field())
         keys = try reader.field()
         lastKeyNumber = try reader.field()
         let start = reader.offset

@@ -142,10 +142,7 @@ extension Conversion: BinaryCodable {
     static let mark: UInt8 = 105
 
     static func readPrefix(from reader: inout ByteReader) throws(DecodingError) -> Conversion? {
-        var ahead = reader
-        guard try ahead.readByte() == mark else { return nil }
-        reader = ahead
-        return try reader.field(Conversion.self)
+        try reader.readTag(mark) ? try reader.field(Conversion.self) : nil
     }
 
     public func encode(to writer: inout ByteWriter) {

@@ -140,7 +140,10 @@ public struct CardNumber: Sendable, CustomStringConvertible {
 
     /// Whether these are the number's digits, without making text of the number.
     public func hasDigits(_ text: String) -> Bool {
-        digits.read { $0.elementsEqual(text.utf8.lazy.map { $0 &- UInt8(ascii: "0") }) }
+        var text = text
+        return text.withUTF8 { letters in
+            digits.read { $0.elementsEqual(letters) { $0 == $1 &- UInt8(ascii: "0") } }
+        }
     }
 
     public var description: String { "***\(lastFour)" }
@@ -166,15 +169,16 @@ extension CardNumber: CustomReflectable {
 /// The last month in which a card is valid.
 public struct CardExpiry: Hashable, Sendable {
     /// 1 to 12.
-    public let month: Int
+    public var month: Int { Int(shortMonth) }
     /// Four digits.
-    public let year: Int
+    public var year: Int { 2000 + Int(shortYear) }
+    private let shortMonth: UInt8
+    private let shortYear: UInt8
 
     /// Nil when the month is none, or the year is outside 2000 to 2099.
     public init?(month: Int, year: Int) {
         guard (1...12).contains(month), (2000...2099).contains(year) else { return nil }
-        self.month = month
-        self.year = year
+        (shortMonth, shortYear) = (UInt8(month), UInt8(year - 2000))
     }
 
     /// True once the month is over in UTC.
@@ -228,13 +232,14 @@ public struct CardIssuance: Hashable, Sendable {
 
 /// The facts of a card that may be known outside the vault.
 public struct CardFacts: Hashable, Sendable {
-    public let brand: CardBrand
     /// Four digits.
     public let lastFour: String
+    /// A keyed digest in sixteen characters: the same for the same number at the same account.
+    public var fingerprint: String { inlineFingerprint.text }
+    private let inlineFingerprint: InlineText
+    public let brand: CardBrand
     public let expiry: CardExpiry
     public let funding: CardFunding
-    /// A keyed digest in sixteen characters: the same for the same number at the same account.
-    public let fingerprint: String
     /// Whether the number came with a card verification code.
     public let hasVerificationCode: Bool
     public let issuance: CardIssuance
@@ -256,7 +261,7 @@ public struct CardFacts: Hashable, Sendable {
         self.lastFour = lastFour
         self.expiry = expiry
         self.funding = funding
-        self.fingerprint = fingerprint
+        inlineFingerprint = InlineText(fingerprint)
         self.hasVerificationCode = hasVerificationCode
         self.issuance = issuance
         self.historyKey = historyKey
@@ -286,7 +291,7 @@ extension CardFacts: BinaryCodable {
         let isPlain = custody == .vault && wallet == nil
         let flags =
             flag | (historyKey == 0 ? 0 : Self.historyFlag) | (isPlain ? 0 : Self.custodyFlag)
-        writer.fields(funding.rawValue | flags, fingerprint, hasVerificationCode)
+        writer.fields(funding.rawValue | flags, inlineFingerprint, hasVerificationCode)
         if flag != 0 { writer.fields(issuance.country, issuance.product, issuance.pack) }
         if historyKey != 0 { writer.writeFixed(historyKey) }
         if !isPlain { writer.fields(custody, wallet) }
@@ -309,7 +314,7 @@ extension CardFacts: BinaryCodable {
             throw .invalid(what: "enumeration", offset: fundingStart)
         }
         self.funding = funding
-        fingerprint = try reader.field()
+        inlineFingerprint = try reader.field()
         hasVerificationCode = try reader.field()
         issuance =
             byte & Self.issuanceFlag == 0

@@ -106,10 +106,7 @@ extension ByteReader {
     mutating func readOfflinePrefix<Value: BinaryCodable>(
         _ type: Value.Type
     ) throws(DecodingError) -> Value? {
-        var ahead = self
-        guard try ahead.readByte() == Deferral.mark else { return nil }
-        self = ahead
-        return try Value(from: &self)
+        try readTag(Deferral.mark) ? try field(type) : nil
     }
 }
 

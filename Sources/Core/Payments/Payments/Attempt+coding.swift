@@ -87,11 +87,11 @@ extension StoredCredential: BinaryCodable {
 
 extension Redirect: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(origin, returnURL)
+        writer.fields(inlineOrigin, returnURL)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        origin = try reader.field()
+        inlineOrigin = try reader.field()
         returnURL = try reader.field()
     }
 }

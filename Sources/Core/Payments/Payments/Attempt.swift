@@ -90,12 +90,13 @@ public struct StoredCredential: Hashable, Sendable {
 /// How a browser gets to the page of a challenge, and back to the shop.
 public struct Redirect: Hashable, Sendable {
     /// Scheme and authority under which the caller reached a node: the page is there.
-    public let origin: String
+    public var origin: String { inlineOrigin.text }
+    let inlineOrigin: InlineText
     /// The shop's page.
     public let returnURL: String?
 
     public init(origin: String, returnURL: String?) {
-        self.origin = origin
+        inlineOrigin = InlineText(origin)
         self.returnURL = returnURL
     }
 }

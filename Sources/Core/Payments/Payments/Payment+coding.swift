@@ -176,7 +176,7 @@ extension TermsDetails: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeBillingPrefix(invoice)
         writer.writeRegionalPrefix(methods)
-        if let receiptOrigin { writer.fields(Flag.hasReceipts, receiptOrigin) }
+        if let inlineReceiptOrigin { writer.fields(Flag.hasReceipts, inlineReceiptOrigin) }
         if let challengeRequest { writer.fields(Flag.challenged, challengeRequest.rawValue) }
         if confirmsManually { writer.fields(Flag.manual) }
         if judgement != .none {
@@ -195,7 +195,7 @@ extension TermsDetails: BinaryCodable {
         }
         if session != nil { flags |= Flag.hasSession }
         let hasMore = customer != nil || shipping != nil
-        writer.fields(flags | (hasMore ? Flag.hasMore : 0), statementText)
+        writer.fields(flags | (hasMore ? Flag.hasMore : 0), inlineStatementText)
         if hasMore {
             writer.fields(customer, shipping)
         }
@@ -207,9 +207,9 @@ extension TermsDetails: BinaryCodable {
         let invoice = try reader.readBillingPrefix(InvoiceID.self)
         let methods = try reader.readRegionalPrefix(MethodTerms.self)
         var (flags, judgement) = (try reader.readByte(), Judgement.none)
-        var receiptOrigin: String?
+        var receiptOrigin: InlineText?
         if flags == Flag.hasReceipts {
-            receiptOrigin = try reader.field(String.self)
+            receiptOrigin = try reader.field(InlineText.self)
             flags = try reader.readByte()
         }
         var challengeRequest: ChallengeRequest?
@@ -234,11 +234,11 @@ extension TermsDetails: BinaryCodable {
                 : AutomaticMethods(
                     isEnabled: flags & Flag.isEnabled != 0,
                     allowsRedirects: flags & Flag.allowsRedirects != 0),
-            statementText: try reader.field(),
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
+        inlineStatementText = try reader.field()
         self.judgement = judgement
         (self.methods, self.invoice) = (methods, invoice)
-        self.receiptOrigin = receiptOrigin
+        inlineReceiptOrigin = receiptOrigin
         self.confirmsManually = confirmsManually
         self.challengeRequest = challengeRequest
         if flags & Flag.hasMore != 0 {
@@ -251,17 +251,26 @@ extension TermsDetails: BinaryCodable {
 }
 
 extension PaymentTerms: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(parts.value) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        parts = Box(try reader.field())
+    }
+}
+
+extension TermsParts: BinaryCodable {
     /// Flag in the byte of the capture method: details follow at the end. Older forms have none.
     private static let detailsFlag: UInt8 = 0x80
 
-    public func encode(to writer: inout ByteWriter) {
-        writer.fields(amount, capture.rawValue | (details == .none ? 0 : Self.detailsFlag))
+    func encode(to writer: inout ByteWriter) {
+        let hasDetails = details != .none
+        writer.fields(amount, capture.rawValue | (hasDetails ? Self.detailsFlag : 0))
         writer.fields(description, receiptEmail, statementDescriptor, statementDescriptorSuffix)
         writer.fields(metadata, holdOptions)
-        if details != .none { writer.fields(details) }
+        if hasDetails { writer.fields(details) }
     }
 
-    public init(from reader: inout ByteReader) throws(DecodingError) {
+    init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         amount = try reader.field()
         guard (0...Money.chargeMaximum).contains(amount.minorUnits) else {
@@ -352,14 +361,14 @@ extension PaymentStatus: BinaryCodable {
 extension PaymentCreated: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, merchant, isLive, at)
-        writer.fields(terms, clientSecret, method)
+        writer.fields(terms, inlineSecret, method)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
         self.init(
             id: try reader.field(), merchant: try reader.field(), isLive: try reader.field(),
             at: try reader.field(), terms: try reader.field(),
-            clientSecret: try reader.field(), method: try reader.field())
+            inlineSecret: try reader.field(), method: try reader.field())
     }
 }
 

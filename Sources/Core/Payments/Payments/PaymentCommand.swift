@@ -4,7 +4,7 @@ public import Primitives
 public enum PaymentCommand: Hashable, Sendable {
     /// Charge this card, or the one that the payment has. `authenticates` has the cardholder
     /// authenticate first, whatever the issuer requires.
-    case confirm(method: PaymentMethodSnapshot?, ConfirmationContext, authenticates: Bool)
+    indirect case confirm(method: PaymentMethodSnapshot?, ConfirmationContext, authenticates: Bool)
     /// The result of a challenge; nil when the cardholder failed it.
     case authenticated(challenge: UInt64, CardholderAuthentication?)
     /// Increment the hold to `total`.
@@ -28,17 +28,17 @@ public enum PaymentCommand: Hashable, Sendable {
     /// later.
     case effectAcknowledged(number: Int, isDeferred: Bool)
     case effectRefused(number: Int, responseCode: String)
-    case openDispute(DisputeCase)
+    indirect case openDispute(DisputeCase)
     case escalateDispute(number: Int)
     case answerDispute(number: Int, evidence: Metadata, isSubmitted: Bool)
     case closeDispute(number: Int, DisputeResolution)
     /// The acquirer's settlement file has the item with this amount.
     case settle(SettlementItem, Money)
     /// Other terms, and the card to charge if one is given.
-    case update(PaymentUpdate, method: PaymentMethodSnapshot?)
+    indirect case update(PaymentUpdate, method: PaymentMethodSnapshot?)
     case updateRefund(number: Int, MetadataUpdate)
     case respondToDispute(number: Int, DisputeAnswer)
-    case processor(ProcessorInput)
+    indirect case processor(ProcessorInput)
     indirect case deferral(DeferralInput)
 
     public static func confirm(method: PaymentMethodSnapshot?) -> PaymentCommand {

@@ -21,12 +21,12 @@ public enum PaymentEvent: Hashable, Sendable {
     case lateApproval(AcquirerRequest, reversal: AcquirerTrace)
     /// The merchant captures a part of the hold; `release` is set for the last capture, if a part
     /// is left.
-    case captured(CaptureMade)
+    indirect case captured(CaptureMade)
     /// The part that was not captured is released; the payment keeps its captures.
     case released(at: Timestamp, release: AcquirerTrace)
     /// Nothing was captured; the reversals are those of the hold and of its increments.
     case canceled(reason: CancellationReason?, at: Timestamp, reversals: [AcquirerTrace])
-    case refundCreated(Refund)
+    indirect case refundCreated(Refund)
     case refundCanceled(number: Int, at: Timestamp)
     case refundConcluded(number: Int, RefundConclusion, at: Timestamp)
     /// The acquirer has accepted an effect.

@@ -83,7 +83,11 @@ public struct TermsDetails: Hashable, Sendable {
     public package(set) var capturesAsynchronously: Bool
     public let automaticMethods: AutomaticMethods?
     /// The merchant's name and the payment's suffix: up to 22 characters of ASCII.
-    public package(set) var statementText: String?
+    public package(set) var statementText: String? {
+        get { inlineStatementText?.text }
+        set { inlineStatementText = newValue.map { InlineText($0) } }
+    }
+    var inlineStatementText: InlineText?
     public package(set) var customer: CustomerID?
     /// Name, phone and address of the recipient.
     public package(set) var shipping: BillingDetails?
@@ -96,7 +100,11 @@ public struct TermsDetails: Hashable, Sendable {
     /// For every confirmation. From version 9 on.
     public package(set) var challengeRequest: ChallengeRequest?
     /// Scheme and authority of its receipts; nil for a payment without any. From version 10 on.
-    public package(set) var receiptOrigin: String?
+    public package(set) var receiptOrigin: String? {
+        get { inlineReceiptOrigin?.text }
+        set { inlineReceiptOrigin = newValue.map { InlineText($0) } }
+    }
+    var inlineReceiptOrigin: InlineText?
     /// The kinds of methods that may pay; nil for cards alone. From version 12 on.
     public package(set) var methods: MethodTerms?
     /// The invoice that it pays. From version 23 on.
@@ -110,41 +118,60 @@ public struct TermsDetails: Hashable, Sendable {
         self.futureUsage = futureUsage
         self.capturesAsynchronously = capturesAsynchronously
         self.automaticMethods = automaticMethods
-        self.statementText = statementText
         self.customer = customer
         self.shipping = shipping
+        self.statementText = statementText
     }
 
     public static let none = TermsDetails()
 }
 
+/// The stored parts of a payment's terms.
+struct TermsParts: Hashable, Sendable {
+    let amount: Money
+    let capture: CaptureMethod
+    let description: String?
+    let receiptEmail: String?
+    let statementDescriptor: String?
+    let statementDescriptorSuffix: String?
+    let metadata: Metadata
+    let holdOptions: HoldOptions
+    var details: TermsDetails
+}
+
 /// The terms that the caller sets when it creates a payment.
 public struct PaymentTerms: Hashable, Sendable {
-    public let amount: Money
-    public let capture: CaptureMethod
-    public let description: String?
-    public let receiptEmail: String?
+    var parts: Box<TermsParts>
+
+    public var amount: Money { parts.value.amount }
+    public var capture: CaptureMethod { parts.value.capture }
+    public var description: String? { parts.value.description }
+    public var receiptEmail: String? { parts.value.receiptEmail }
     /// The whole text on the statement of a payer who uses no card.
-    public let statementDescriptor: String?
-    public let statementDescriptorSuffix: String?
-    public let metadata: Metadata
-    public let holdOptions: HoldOptions
-    public package(set) var details: TermsDetails
+    public var statementDescriptor: String? { parts.value.statementDescriptor }
+    public var statementDescriptorSuffix: String? { parts.value.statementDescriptorSuffix }
+    public var metadata: Metadata { parts.value.metadata }
+    public var holdOptions: HoldOptions { parts.value.holdOptions }
+    public package(set) var details: TermsDetails {
+        get { parts.value.details }
+        set {
+            var changed = parts.value
+            changed.details = newValue
+            parts = Box(changed)
+        }
+    }
 
     public init(
         amount: Money, capture: CaptureMethod, description: String?, receiptEmail: String?,
         statementDescriptor: String?, statementDescriptorSuffix: String?, metadata: Metadata,
         holdOptions: HoldOptions = .none, details: TermsDetails = .none
     ) {
-        self.details = details
-        self.amount = amount
-        self.capture = capture
-        self.description = description
-        self.receiptEmail = receiptEmail
-        self.statementDescriptor = statementDescriptor
-        self.statementDescriptorSuffix = statementDescriptorSuffix
-        self.metadata = metadata
-        self.holdOptions = holdOptions
+        parts = Box(
+            TermsParts(
+                amount: amount, capture: capture, description: description,
+                receiptEmail: receiptEmail, statementDescriptor: statementDescriptor,
+                statementDescriptorSuffix: statementDescriptorSuffix, metadata: metadata,
+                holdOptions: holdOptions, details: details))
     }
 
     /// The text on the statement of a payer with this instrument.
@@ -162,20 +189,30 @@ public final class PaymentCreated: Hashable, Sendable {
     public let at: Timestamp
     public let terms: PaymentTerms
     /// The random part of the client secret.
-    public let clientSecret: String
+    public var clientSecret: String { inlineSecret.text }
+    let inlineSecret: InlineText
     /// Set when the payment is made with a card.
     public let method: PaymentMethodSnapshot?
 
-    public init(
+    public convenience init(
         id: PaymentID, merchant: MerchantID, isLive: Bool, at: Timestamp, terms: PaymentTerms,
         clientSecret: String, method: PaymentMethodSnapshot?
+    ) {
+        self.init(
+            id: id, merchant: merchant, isLive: isLive, at: at, terms: terms,
+            inlineSecret: InlineText(clientSecret), method: method)
+    }
+
+    init(
+        id: PaymentID, merchant: MerchantID, isLive: Bool, at: Timestamp, terms: PaymentTerms,
+        inlineSecret: InlineText, method: PaymentMethodSnapshot?
     ) {
         self.id = id
         self.merchant = merchant
         self.isLive = isLive
         self.at = at
         self.terms = terms
-        self.clientSecret = clientSecret
+        self.inlineSecret = inlineSecret
         self.method = method
     }
 
@@ -183,7 +220,7 @@ public final class PaymentCreated: Hashable, Sendable {
         left === right
             || (left.id == right.id && left.merchant == right.merchant
                 && left.isLive == right.isLive && left.at == right.at
-                && left.terms == right.terms && left.clientSecret == right.clientSecret
+                && left.terms == right.terms && left.inlineSecret == right.inlineSecret
                 && left.method == right.method)
     }
 

@@ -40,6 +40,8 @@ extension Payment {
         guard !attempts.isEmpty else { return nil }
         // No attempt follows one that was approved.
         let number = attempts.count - 1
+        // Most decisions have no review, whatever the issuer says of the code.
+        guard attempts[number].start.presence.screening?.mayReview == true else { return nil }
         let opened = attempts.look(number) {
             $0.risk?.action == .review ? $0.hold?.approval.at : nil
         }

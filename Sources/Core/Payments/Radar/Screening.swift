@@ -112,10 +112,15 @@ public final class Screening: Hashable, Sendable {
     public let payer: Payer
     /// Nil on the way to the leader.
     public let decision: RiskDecision?
+    /// Whether the decision is a review, with some result of the issuer's check.
+    let mayReview: Bool
 
     public init(_ payer: Payer, decision: RiskDecision? = nil) {
         self.payer = payer
         self.decision = decision
+        mayReview =
+            decision?.action == .review
+            || decision?.afterCheck.contains { $0.action == .review } == true
     }
 
     /// Without address and device, and without the text of a rule, which may name the person.

@@ -1,0 +1,26 @@
+/// A large value that seldom changes, behind one pointer: a copy is one retain.
+public final class Box<Value: Sendable>: Sendable {
+    public let value: Value
+
+    @inlinable public init(_ value: consuming Value) { self.value = value }
+}
+
+extension Box: Equatable where Value: Equatable {
+    @inlinable public static func == (left: Box, right: Box) -> Bool {
+        left === right || left.value == right.value
+    }
+}
+
+extension Box: Hashable where Value: Hashable {
+    @inlinable public func hash(into hasher: inout Hasher) { hasher.combine(value) }
+}
+
+extension Box: CustomStringConvertible {
+    public var description: String {
+        #if hasFeature(Embedded)
+        "box"
+        #else
+        "\(value)"
+        #endif
+    }
+}
