@@ -40,13 +40,13 @@ struct AggregateTableTests {
         #expect(table.dirtyCount == 2)
         let taken = table.takeDirty()
         #expect(taken.map(\.key) == [key(0), key(1)])
-        #expect(taken.map(\.aggregate.count) == [2, 1])
+        #expect(taken.map(\.version) == [2, 1])
         #expect(table.dirtyCount == 0)
         #expect(table.unwrittenCount == 2)
 
         // One changes again while it is being written.
         set(1...1, count: 5)
-        #expect(table.unwritten { _, _ in true }.mapValues(\.count) == [key(0): 2, key(1): 5])
+        #expect(table.unwritten(key(0).kind).mapValues(\.count) == [key(0): 2, key(1): 5])
         table.notWritten()
         #expect(table.takeDirty().map(\.key) == [key(1), key(0)])
         table.written()
@@ -60,12 +60,12 @@ struct AggregateTableTests {
         _ = table.takeWindow()
         set(0...0, count: 2)
         table.amend(key(1), Tally(count: 3))
-        #expect(try table.takeDirty().map { try Tally(row: $0.row).count } == [2, 3, 1])
+        #expect(try table.takeDirty().map { try Tally(row: $0).count } == [2, 3, 1])
         // Encoded while it is being written, and changed after that.
         _ = table.takeWindow()
         table.written()
         set(0...0, count: 4)
-        #expect(try table.takeDirty().map { try Tally(row: $0.row).count } == [4])
+        #expect(try table.takeDirty().map { try Tally(row: $0).count } == [4])
     }
 
     @Test("checksums that were taken early are those of the window's end")
@@ -85,6 +85,56 @@ struct AggregateTableTests {
             let checksums = table.takeWindow()
             #expect(checksums == late.takeWindow() && checksums.count == 5)
         }
+    }
+
+    @Test("a shed aggregate is read from its row, and goes once that is written")
+    mutating func shedding() {
+        set(0...3, count: 2)
+        set(4...4, count: 1)
+        table.remove(key(5))
+        var kept = table
+        #expect(table.takeWindow(sheds: true) == kept.takeWindow())
+        #expect(table[key(0)]?.count == 2)
+        #expect(table.removedKeys == [key(5)])
+        #expect(table.unwritten(key(0).kind).count == 5)
+        #expect(table.takeDirty() == kept.takeDirty())
+        table.notWritten()
+        #expect(table[key(1)]?.count == 2)
+        #expect(table.takeDirty().map(\.key) == (0...4).map(key))
+
+        // While they are being written, one is used, and one changes and is shed again.
+        #expect(table.use(key(1))??.count == 2)
+        #expect(table.take(key(2))?.count == 2)
+        set(2...2, count: 4)
+        _ = table.takeWindow(sheds: true)
+        #expect(table[key(3)]?.count == 2)
+        table.written()
+        #expect(known(of: 5) == [1, 2, 4])
+        #expect(table[key(2)]?.count == 4)
+        #expect(table.takeDirty().map(\.version) == [4])
+        table.written()
+        #expect(known(of: 5) == [1, 4])
+    }
+
+    @Test("a key that the leader found absent is read only where memory may lack a later change")
+    mutating func absence() {
+        func findMissing(_ number: Int, completeAfter index: LogIndex, after read: [Int] = [])
+            -> Int
+        {
+            var (keys, missing) = (EntryKeys(), read.map(key))
+            (keys.absent, keys.absentAt) = ([key(number)], 10)
+            table.findMissing(keys, completeAfter: index, &missing)
+            return missing.count - read.count
+        }
+        set(0...0, count: 7)
+        let counts = [
+            findMissing(0, completeAfter: 10), findMissing(1, completeAfter: 10),
+            findMissing(2, completeAfter: 11), findMissing(3, completeAfter: 9, after: [3]),
+        ]
+        #expect(counts == [0, 0, 1, 1])
+        #expect(known(of: 4) == [0, 1])
+        #expect(table[key(0)]?.count == 7)
+        #expect(table[key(1)] == nil)
     }
 
     @Test("the index finds what a dictionary finds, also among equal hashes", arguments: 1...10)

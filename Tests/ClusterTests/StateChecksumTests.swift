@@ -11,6 +11,7 @@ private struct Replica {
     private(set) var checksums: StateChecksums
     private(set) var index: LogIndex
     private(set) var loadCount = 0
+    var sheds = false
 
     init() {
         index = 0
@@ -38,7 +39,8 @@ private struct Replica {
             for number in [index % 20, index * 7 % 20] { try count(Self.key(number)) }
         }
         checksums.note(entry, verdict)
-        if StateChecksums.isEnd(index) { checksums.endWindow(at: index, rows: table.takeWindow()) }
+        guard StateChecksums.isEnd(index) else { return }
+        checksums.endWindow(at: index, rows: table.takeWindow(sheds: sheds))
     }
 
     private mutating func count(_ key: AggregateKey) throws {
@@ -50,7 +52,7 @@ private struct Replica {
     }
 
     mutating func writeBack() {
-        for row in table.takeDirty().map(\.row) { stored[row.key] = row }
+        for row in table.takeDirty() { stored[row.key] = row }
         table.written()
     }
 
@@ -73,6 +75,7 @@ struct StateChecksumTests {
         #expect(plain.checksums.recent.map(\.end) == (1...3).map { $0 * Self.length })
         for interval in [1, 3, 50, 127, 128, 200] as [LogIndex] {
             var other = Replica()
+            other.sheds = interval != 3
             for _ in 0..<(3 * Self.length) {
                 try other.apply()
                 if other.index % interval == 0 { other.writeBack() }

@@ -14,6 +14,8 @@ struct Tally: ShardAggregate {
         count = row.version
     }
 
+    func isFinished(as row: AggregateRow) -> Bool { !row.isOpen }
+
     func row(key: AggregateKey) -> AggregateRow {
         AggregateRow(
             key: key, owner: "o", created: 7, version: count, isOpen: count % 2 == 1,

@@ -17,13 +17,13 @@ import Testing
     private var table = AggregateTable<GatewayAggregate>(cleanCountMax: 64)
 
     private mutating func apply(
-        _ events: [ShardEvent], at stamp: Timestamp = Samples.now
+        _ events: [ShardEvent], at stamp: Timestamp = Samples.now, keysAbsentAt: LogIndex? = nil
     ) throws -> ApplyVerdict {
-        let payload = ShardEntry(stamp: stamp, events: events).encoded
+        let payload = ShardEntry(stamp: stamp, events: events, keysAbsentAt: keysAbsentAt).encoded
         // As the shard does: only the rows that the entry names are loaded.
         let decoded = try GatewayMachine.entry(of: payload)
         let keys = GatewayMachine.keys(of: decoded, in: group)
-        for key in keys.known + keys.created where !table.knows(key) {
+        for key in keys.all where !table.knows(key) {
             table.admit(key, nil)
         }
         return GatewayMachine.apply(decoded, in: group, to: &table)
@@ -73,7 +73,7 @@ import Testing
         #expect(after.status == .succeeded(attempt: 0))
         var total: Int64 = 0
         var merchantNet: Int64 = 0
-        for row in table.takeDirty().map(\.row) where row.key.kind == AggregateKind(rawValue: 4) {
+        for row in table.takeDirty() where row.key.kind == AggregateKind(rawValue: 4) {
             guard case .books(let balances, _) = try GatewayAggregate(row: row) else { continue }
             total += balances.total
             merchantNet -= balances[.merchantPending]
@@ -141,7 +141,7 @@ import Testing
             #expect(table[key(id)]?.row(key: key(id)).isOpen == isOpen)
         }
         var suspense: [String: Int64] = [:]
-        for row in table.takeDirty().map(\.row) {
+        for row in table.takeDirty() {
             guard case .books(let sums, _) = try GatewayAggregate(row: row) else { continue }
             suspense[row.key.id] = sums[.suspense]
         }
@@ -277,7 +277,7 @@ import Testing
         let awaited = AwaitedOutcome.attempt(id, number: 0)
         #expect(try apply([create, .keyClaimed(key, awaited: awaited)]) == .applied)
         #expect(try apply([.keyClaimed(other, awaited: awaited)]) != .applied)
-        let rows = table.takeDirty().map(\.row).filter { $0.key.kind == AggregateKind(rawValue: 6) }
+        let rows = table.takeDirty().filter { $0.key.kind == AggregateKind(rawValue: 6) }
         #expect(rows.count == 1 && rows[0].isOpen && rows[0].key.id.count == 24)
         let lifetime = IdempotencyRecord.mintedLifetimeMilliseconds
         // Even in flight: its caller no longer waits.
@@ -304,7 +304,7 @@ import Testing
         _ = try apply([
             .payment(PaymentScope(forged), base: 0, events: [.created(creation)] + started)
         ])
-        let rows = table.takeDirty().map(\.row).filter { $0.key.kind == AggregateKind(rawValue: 7) }
+        let rows = table.takeDirty().filter { $0.key.kind == AggregateKind(rawValue: 7) }
         let name = "\(trace.reference):acquirer"
         #expect(rows.map(\.key.id).sorted() == [name, "\(name)/\(forged.merchant)"])
     }
@@ -319,7 +319,7 @@ import Testing
         ]
         _ = try apply(entry)
         let kind = AggregateKind(rawValue: 7)
-        let rows = table.takeDirty().map(\.row).filter { $0.key.kind == kind }
+        let rows = table.takeDirty().filter { $0.key.kind == kind }
         try #require(rows.count == 1)
         #expect(rows[0].key.id == "\(after.attempts[0].trace.reference):acquirer")
         let place = PaymentIndexEntry(
@@ -328,7 +328,7 @@ import Testing
         // The log alone makes the same row again.
         table = AggregateTable(cleanCountMax: 64)
         _ = try apply(entry)
-        #expect(table.takeDirty().map(\.row).filter { $0.key.kind == kind } == rows)
+        #expect(table.takeDirty().filter { $0.key.kind == kind } == rows)
     }
 
     /// Applies the decision on the payment's row.
@@ -348,7 +348,7 @@ import Testing
     }
 
     private mutating func dueRows() -> [AggregateRow] {
-        table.takeDirty().map(\.row).filter { $0.key.kind == AggregateKind(rawValue: 8) }
+        table.takeDirty().filter { $0.key.kind == AggregateKind(rawValue: 8) }
     }
 
     @Test("a hold is due at its end, and no more once it is captured; a payment without is never")
@@ -393,12 +393,12 @@ import Testing
             created: Samples.now)
         let asked = WireSamples.setup.beginning(with: [.actionRequired(challenge)])
         _ = try apply([.recordChanged(.setupIntent(asked), told: .setupCreated)])
-        let due = table.takeDirty().map(\.row).filter { $0.key.kind == kind }
+        let due = table.takeDirty().filter { $0.key.kind == kind }
         table.written()
         #expect(due.map(\.created) == [challenge.expires.milliseconds])
         let ended = asked.committing([.authenticationFailed(at: challenge.expires)])
         _ = try apply([.recordChanged(.setupIntent(ended), told: .setupFailed)])
-        let over = table.takeDirty().map(\.row).filter { $0.key.kind == kind }
+        let over = table.takeDirty().filter { $0.key.kind == kind }
         #expect(over.map(\.key) == due.map(\.key))
         #expect(over.map(\.created) == [0])
     }
@@ -415,7 +415,7 @@ import Testing
         for marks in [[], [ShardEvent.dueOwnersNamed]] {
             table = AggregateTable(cleanCountMax: 64)
             _ = try apply([.recordChanged(asked, told: nil)] + marks)
-            rows += table.takeDirty().map(\.row).filter { $0.key.kind.rawValue == 20 }
+            rows += table.takeDirty().filter { $0.key.kind.rawValue == 20 }
         }
         try #require(rows.count == 2)
         var released = ByteWriter()
@@ -436,7 +436,7 @@ import Testing
         table.written()
         let disabled = endpoint.disabledForFailures(at: Samples.now)
         _ = try apply([.recordChanged(.endpoint(disabled), told: .endpointDisabled)])
-        let rows = table.takeDirty().map(\.row)
+        let rows = table.takeDirty()
         let copy = try #require(rows.first { $0.key.kind == AggregateKind(rawValue: 14) })
         let secret = try #require(endpoint.secrets.first?.text)
         #expect(!String(decoding: copy.payload, as: UTF8.self).contains(secret))
@@ -453,7 +453,7 @@ import Testing
                 PaymentScope(after), base: 0, events: [.created(Samples.creation(id))] + events),
             .keyCompleted(Samples.key(9), .payment, payment: id),
         ])
-        let rows = table.takeDirty().map(\.row)
+        let rows = table.takeDirty()
         #expect(rows.count == 7)
         for row in rows {
             let aggregate = try GatewayAggregate(row: row)
@@ -461,8 +461,54 @@ import Testing
         }
     }
 
-    @Test("an entry cut anywhere is refused, and never traps")
-    func truncated() throws {
+    @Test("the second form of an entry has the index behind the stamp")
+    func secondForm() throws {
+        let stamp = Timestamp(milliseconds: 3)
+        let entry = ShardEntry(stamp: stamp, events: [.eventsKept], keysAbsentAt: 300)
+        #expect(entry.encoded == [2, 6, 0xAC, 2, 1, 5])
+        #expect(try ShardEntry.stamp(of: entry.encoded) == stamp)
+        // The index is one of the original's log.
+        let replay = ShardEntry(stamp: stamp, events: [.replayed([entry])])
+        #expect(replay.encoded == [1, 6, 1, 60, 1, 1, 6, 1, 5])
+    }
+
+    @Test("both forms of an entry give the same rows, with one payment in it or two")
+    mutating func formsAgree() throws {
+        func facts(_ seed: UInt8) throws -> (begun: [ShardEvent], ended: [ShardEvent]) {
+            let id = Samples.payment(UInt64(seed))
+            let (after, events) = try paid(id)
+            let (scope, key) = (PaymentScope(after), Samples.key(seed))
+            let first = [PaymentEvent.created(Samples.creation(id)), events[0]]
+            let begun: [ShardEvent] = [
+                .payment(scope, base: 0, events: first),
+                .keyClaimed(key, awaited: .attempt(id, number: 0)),
+            ]
+            let ended: [ShardEvent] = [
+                .payment(scope, base: 2, events: Array(events[1...])),
+                .keyCompleted(key, .payment, payment: id),
+            ]
+            return (begun, ended)
+        }
+        let (one, two, three) = (try facts(1), try facts(2), try facts(3))
+        let entries = [one.begun, one.ended, two.begun + three.begun, two.ended + three.ended]
+        var rows: [[AggregateRow]] = []
+        for index in [nil, 0, 9] as [LogIndex?] {
+            table = AggregateTable(cleanCountMax: 64)
+            for events in entries {
+                #expect(try apply([.eventsKept] + events, keysAbsentAt: index) == .applied)
+            }
+            // A key that has a row by now is not claimed again, whatever the leader saw.
+            #expect(try apply([one.begun[1]], keysAbsentAt: index) != .applied)
+            _ = table.takeWindow(sheds: index == 9)
+            #expect(try payment(Samples.payment(1)) == paid(Samples.payment(1)).0)
+            rows.append(table.takeDirty())
+        }
+        #expect(rows[1] == rows[0] && rows[2] == rows[0])
+    }
+
+    @Test(
+        "an entry cut anywhere is refused, and never traps", arguments: [nil, 300] as [LogIndex?])
+    func truncated(keysAbsentAt: LogIndex?) throws {
         let id = Samples.payment(14)
         let (after, events) = try paid(id)
         let entry = ShardEntry(
@@ -474,7 +520,7 @@ import Testing
                     events: [.created(Samples.creation(id))] + events),
                 .keyClaimed(Samples.key(3), awaited: .attempt(id, number: 0)),
                 .keyCompleted(Samples.key(4), .refused(.alreadyRefunded), payment: nil),
-            ])
+            ], keysAbsentAt: keysAbsentAt)
         let bytes = entry.encoded
         #expect(try ShardEntry(encoded: bytes) == entry)
         for count in 0..<bytes.count {

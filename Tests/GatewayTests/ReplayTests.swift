@@ -32,7 +32,7 @@ struct ReplayTests {
 
     private mutating func takeRows() -> Set<[UInt8]> {
         let rows = table.takeDirty().filter { $0.key != .shard(GroupID(0)) }
-        return Set(rows.map { Array($0.key.id.utf8) + $0.row.payload })
+        return Set(rows.map { Array($0.key.id.utf8) + $0.payload })
     }
 
     @Test("gives the original's rows, also an hour later")

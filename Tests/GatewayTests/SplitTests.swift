@@ -40,7 +40,7 @@ private struct Shard {
         for key in named.known + named.created { table.admit(key, rows[key]) }
         let verdict = GatewayMachine.apply(entry, in: group, to: &table)
         for key in table.removedKeys { rows[key] = nil }
-        for changed in table.takeDirty() { rows[changed.key] = try .init(row: changed.row) }
+        for row in table.takeDirty() { rows[row.key] = try .init(row: row) }
         return verdict
     }
 }

@@ -40,14 +40,10 @@ private enum Nothing: ShardMachine {
         init(row: AggregateRow) throws(Primitives.DecodingError) {}
     }
 
-    static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys {
-        var keys = EntryKeys()
-        guard payload.first == UInt8(ascii: "#") else { return keys }
+    static func addKeys(of payload: [UInt8], in group: GroupID, to keys: inout EntryKeys) {
+        guard payload.first == UInt8(ascii: "#") else { return }
         let id = String(decoding: payload, as: UTF8.self)
-        keys.known = [AggregateKey(group: group, kind: AggregateKind(rawValue: 1), id: id)]
-        return keys
+        keys.known.append(AggregateKey(group: group, kind: AggregateKind(rawValue: 1), id: id))
     }
 
     static func expired(

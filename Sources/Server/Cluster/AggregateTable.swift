@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 public import StateStore
 
 // The aggregates of one shard that are in memory.
@@ -11,15 +11,10 @@ public import StateStore
 // Aggregates that are dirty or being written never leave memory, so a reader that looks at the
 // table first and the store second always sees the newest state. Neither do those changed in the
 // current window, whose checksum is taken at its end; a window's entries bound their number.
-
-/// An aggregate whose newest state is not in the store yet.
-public struct ChangedAggregate<Aggregate: ShardAggregate>: Sendable {
-    public let key: AggregateKey
-    public let aggregate: Aggregate
-    fileprivate let encoded: AggregateRow?
-
-    public var row: AggregateRow { encoded ?? aggregate.row(key: key) }
-}
+//
+// Each state is encoded at most once, for its checksum and for the store. A follower then sheds a
+// finished aggregate: it frees the objects while the processor has them cached, and keeps the row.
+// A reader gets the aggregate decoded from that row. Once the row is written, the key is unknown.
 
 /// The aggregates in memory, and which of them the store does not have yet. A value without I/O.
 ///
@@ -27,8 +22,8 @@ public struct ChangedAggregate<Aggregate: ShardAggregate>: Sendable {
 /// types, and what entries call is inlinable: generic types would be looked up at run time.
 public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     @usableFromInline var places = PlaceTable()
-    /// By place; nil for a key without one. A free place keeps its last aggregate until it is
-    /// reused: releasing thousands at once would stall the loop.
+    /// By place; nil for a key without one, and for one that is shed. A free place keeps its last
+    /// aggregate until it is reused: releasing thousands at once would stall the loop.
     @usableFromInline var aggregates: [Aggregate?] = []
 
     /// Whether a removal may be unwritten.
@@ -52,44 +47,89 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// The aggregate of a key that the table knows; nil when there is none.
     @inlinable
-    public subscript(key: AggregateKey) -> Aggregate? { aggregates[places.known(key)] }
+    public subscript(key: AggregateKey) -> Aggregate? { aggregate(at: places.known(key)) }
+
+    @inlinable
+    func aggregate(at place: Int) -> Aggregate? {
+        places.isShed(at: place) ? decodeRow(at: place) : aggregates[place]
+    }
+
+    @usableFromInline
+    func decodeRow(at place: Int) -> Aggregate {
+        let row = places.row(at: place)
+        do { return try Aggregate(row: row) } catch {
+            preconditionFailure(
+                "the row of \(row.key) was just encoded, and is unreadable: \(error)")
+        }
+    }
 
     /// The same for an aggregate that the caller sets next: it changes without a copy meanwhile.
     @inlinable
     public mutating func take(_ key: AggregateKey) -> Aggregate? {
-        aggregates[places.known(key)].take()
+        let place = places.known(key)
+        return places.isShed(at: place) ? decodeRow(at: place) : aggregates[place].take()
     }
 
     /// The same as a use, which delays its eviction; nil outside for an unknown key.
     @inlinable
     public mutating func use(_ key: AggregateKey) -> Aggregate?? {
         guard let place = places[key] else { return nil }
+        if places.isShed(at: place) { unshed(at: place) }
         places.noteUse(of: place)
         return .some(aggregates[place])
     }
 
-    mutating func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey]) {
+    /// A use without a read; false for an unknown key.
+    @discardableResult
+    package mutating func keep(_ key: AggregateKey) -> Bool {
+        guard let place = places[key] else { return false }
+        if places.isShed(at: place) { unshed(at: place) }
+        places.noteUse(of: place)
+        return true
+    }
+
+    @usableFromInline
+    mutating func unshed(at place: Int) {
+        aggregates[place] = decodeRow(at: place)
+        places.unshed(at: place)
+    }
+
+    /// Adds the keys of an entry that have to be read from the store to `missing`, which has those
+    /// of the unapplied entries before it.
+    ///
+    /// - Parameter index: the table has every change that the entries behind this one have made.
+    package mutating func findMissing(
+        _ keys: EntryKeys, completeAfter index: LogIndex, _ missing: inout [AggregateKey]
+    ) {
         for key in keys.created { admit(key, nil) }
-        for key in keys.known where places[key] == nil { missing.append(key) }
+        for key in keys.known where !keep(key) { missing.append(key) }
+        // A row from after `absentAt` would be in memory. An earlier entry may read an older one.
+        for key in keys.absent where !keep(key) {
+            if keys.absentAt >= index, !missing.contains(key) {
+                admit(key, nil)
+            } else {
+                missing.append(key)
+            }
+        }
     }
 
     /// Adds the stored aggregate of an unknown key, or that there is none.
     public mutating func admit(_ key: AggregateKey, _ aggregate: Aggregate?) {
-        guard places[key] == nil else { return }
-        put(aggregate, at: places.add(key))
+        let (place, isNew) = places.add(key)
+        if isNew { put(aggregate, at: place) }
     }
 
     /// Changes or creates an aggregate.
     @inlinable
-    public mutating func set(_ key: AggregateKey, _ aggregate: Aggregate) {
-        let place = places[key] ?? places.add(key)
+    public mutating func set(_ key: AggregateKey, _ aggregate: consuming Aggregate) {
+        let place = places.add(key).place
         put(aggregate, at: place)
         places.noteChange(at: place)
     }
 
     /// Removes an aggregate, which need not be known.
     public mutating func remove(_ key: AggregateKey) {
-        let place = places[key] ?? places.add(key)
+        let place = places.add(key).place
         put(nil, at: place)
         places.noteChange(at: place, isCompared: false)
         hasRemovals = true
@@ -98,7 +138,8 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     /// Removed aggregates that the store may still have. They are written with `takeDirty`.
     public var removedKeys: [AggregateKey] {
         guard hasRemovals else { return [] }
-        return (places.dirty + places.writing).filter { aggregates[$0] == nil }.map(places.key)
+        return (places.dirty + places.writing)
+            .filter { !places.isShed(at: $0) && aggregates[$0] == nil }.map(places.key)
     }
 
     /// Changes a known aggregate that other replicas may have removed as expired, and so leaves it
@@ -110,7 +151,7 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     }
 
     @inlinable
-    mutating func put(_ aggregate: Aggregate?, at place: Int) {
+    mutating func put(_ aggregate: consuming Aggregate?, at place: Int) {
         if place == aggregates.count {
             aggregates.append(aggregate)
         } else {
@@ -118,20 +159,11 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         }
     }
 
-    /// Every changed aggregate; the caller encodes and writes them. They stay in memory until
-    /// `written`.
-    public mutating func takeDirty() -> [ChangedAggregate<Aggregate>] {
-        let taken = places.takeDirty()
-        var changed: [ChangedAggregate<Aggregate>] = []
-        changed.reserveCapacity(taken.count)
-        for place in taken {
-            guard let aggregate = aggregates[place] else { continue }
-            changed.append(
-                ChangedAggregate(
-                    key: places.key(at: place), aggregate: aggregate,
-                    encoded: places.takeRow(at: place)))
-        }
-        return changed
+    /// The rows of all changed aggregates, which stay in memory until `written`. Only those of the
+    /// current window are still to be encoded, and its end needs them too.
+    public mutating func takeDirty() -> [AggregateRow] {
+        for place in places.dirty where places.checksum(at: place) == nil { encode(at: place) }
+        return places.takeDirty()
     }
 
     /// The rows of the last `takeDirty` are in the store.
@@ -146,15 +178,15 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         places.notWritten()
     }
 
-    /// Aggregates whose newest state may not be stored yet, in no particular order.
+    /// Aggregates of a kind whose newest state may not be stored yet, in no particular order.
     public func unwritten(
-        where matches: (AggregateKey, Aggregate) -> Bool
+        _ kind: AggregateKind, where matches: (Aggregate) -> Bool = { _ in true }
     ) -> [AggregateKey: Aggregate] {
         var found: [AggregateKey: Aggregate] = [:]
         for list in [places.dirty, places.writing] {
             for place in list {
                 let key = places.key(at: place)
-                if let aggregate = aggregates[place], matches(key, aggregate) {
+                if key.kind == kind, let aggregate = aggregate(at: place), matches(aggregate) {
                     found[key] = aggregate
                 }
             }
@@ -163,28 +195,35 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     }
 
     /// A checksum for each aggregate that was changed since the last call, in its newest state.
-    package mutating func takeWindow() -> [UInt32] {
+    ///
+    /// - Parameter sheds: whether to keep only the rows of finished aggregates.
+    package mutating func takeWindow(sheds: Bool = false) -> [UInt32] {
         let window = places.takeWindow()
         var checksums: [UInt32] = []
         checksums.reserveCapacity(window.count)
         for place in window {
-            if let checksum = checksum(at: place) { checksums.append(checksum) }
+            if places.checksum(at: place) == nil { encode(at: place) }
+            guard let checksum = places.checksum(at: place) else { continue }
+            checksums.append(checksum)
+            if sheds, places.shed(at: place) { aggregates[place] = nil }
         }
         return checksums
     }
 
     /// Takes the older checksums of a large window now, so that its end does not stall the loop.
-    /// A window of payments stays below the count, so none of their rows is encoded twice.
-    public mutating func prepareWindow(leaving count: Int = 1024) {
-        for place in places.takeOldOfWindow(leaving: count) { _ = checksum(at: place) }
+    package mutating func prepareWindow(leaving count: Int) {
+        for place in places.takeOldOfWindow(leaving: count) where places.checksum(at: place) == nil
+        {
+            encode(at: place)
+        }
     }
 
-    private mutating func checksum(at place: Int) -> UInt32? {
-        if let known = places.checksum(at: place) { return known }
-        guard let row = aggregates[place]?.row(key: places.key(at: place)) else { return nil }
-        let checksum = row.checksum
-        places.keep(row, checksum: checksum, at: place)
-        return checksum
+    @inline(__always)
+    private mutating func encode(at place: Int) {
+        guard let aggregate = aggregates[place] else { return }
+        let row = aggregate.row(key: places.key(at: place))
+        let isFinished = aggregate.isFinished(as: row)
+        places.keep(row, isFinished: isFinished, at: place)
     }
 
     /// Evicts aggregates where nothing was written for a while.

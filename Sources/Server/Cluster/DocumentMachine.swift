@@ -45,12 +45,8 @@ public enum DocumentMachine<Document: GroupDocument>: ShardMachine {
         AggregateKey(group: group, kind: AggregateKind(rawValue: 1), id: Document.id)
     }
 
-    public static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys {
-        var keys = EntryKeys()
-        keys.known = [key(in: group)]
-        return keys
+    public static func addKeys(of payload: [UInt8], in group: GroupID, to keys: inout EntryKeys) {
+        keys.known.append(key(in: group))
     }
 
     public static func expired(

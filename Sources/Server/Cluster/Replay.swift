@@ -41,7 +41,8 @@ package final class Replay<Machine: ShardMachine> {
     package func apply(_ payload: [UInt8]) throws {
         let entry = try table.decode(entry: payload)
         var missing: [AggregateKey] = []
-        table.findMissing(entry.keys, &missing)
+        // The indexes that the entry names are those of another log.
+        try entry.findMissing(completeAfter: .max, &missing)
         if let damage = table.admit(try store.load(missing), for: missing) { throw damage }
         _ = try entry.apply()
         if table.dirtyCount >= Self.dirtyCountMax { try flush() }
@@ -87,7 +88,7 @@ package final class Replay<Machine: ShardMachine> {
             ])
         }
         try add(table.takeDirty()())
-        _ = table.takeWindow()
+        _ = table.takeWindow(sheds: false)
         table.written()
     }
 }

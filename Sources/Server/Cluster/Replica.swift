@@ -41,6 +41,16 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         host.onLoop { _ in table.aggregates.knows(key) ? table.aggregates[key] : nil }
     }
 
+    /// The applied index, if memory shows that the key has no aggregate there. Loop only.
+    @inlinable
+    public func indexOfAbsence(_ key: AggregateKey) -> LogIndex? {
+        host.loop.checkIsolated()
+        guard case .some(nil) = table.aggregates.use(key) else { return nil }
+        return appliedIndex
+    }
+
+    @usableFromInline var appliedIndex: LogIndex { host.onLoop { $0.appliedIndex } }
+
     /// Loads one aggregate and returns it. Loop only.
     @inlinable
     public func fetch(_ key: AggregateKey) async -> Machine.Aggregate? {
@@ -213,7 +223,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     ) async -> Output? {
         let (store, decoder) = (host.store, table.decoder)
         return await readAside {
-            let waiting = table.aggregates.unwritten { $0.kind == query.kind && wanted($1) }
+            let waiting = table.aggregates.unwritten(query.kind, where: wanted)
             return {
                 let stored = try store.list(query).filter { waiting[$0.key] == nil }
                 return transform(try decoder(stored) + waiting.values)
@@ -327,7 +337,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
 
     /// Of all owners: a row may be stored under another than it has now.
     private func newerStates(of kind: AggregateKind) -> [AggregateKey: Machine.Aggregate] {
-        table.aggregates.unwritten { key, _ in key.kind == kind }
+        table.aggregates.unwritten(kind)
     }
 
     /// All rows, page by page; each page starts behind an id.

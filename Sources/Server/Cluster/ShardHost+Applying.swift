@@ -6,7 +6,7 @@ import StateStore
 // Applies committed entries in order, once the aggregates that they read and write are in memory.
 
 /// Entries in a row; those for the machine are decoded.
-typealias DecodedBatch = [(entry: LogEntry, command: DecodedEntry?)]
+typealias DecodedBatch = [(entry: LogEntry, command: (any DecodedEntry)?)]
 
 extension ShardHost {
     /// The entries that one pass applies before other work may run.
@@ -48,8 +48,7 @@ extension ShardHost {
         defer { isApplying = false }
         while appliedIndex < committedIndex, mayApply {
             guard let batch = nextBatch() else { return }
-            var missing: [AggregateKey] = []
-            for case (_, let command?) in batch { table.findMissing(command.keys, &missing) }
+            let missing = findMissing(batch)
             guard missing.isEmpty else {
                 fetchedBatch = batch
                 return fetch(missing)
@@ -74,11 +73,21 @@ extension ShardHost {
         guard let payloads = opened(entries) else { return nil }
         return zip(entries, payloads).map { entry, payload in
             guard entry.kind == .command else { return (entry, nil) }
-            let command = decoded(
-                { () throws(Primitives.DecodingError) in try table.decode(entry: payload) },
-                of: entry)
-            return (entry, command)
+            do throws(Primitives.DecodingError) {
+                return (entry, try table.decode(entry: payload))
+            } catch { fail(reading: entry, error) }
         }
+    }
+
+    private func findMissing(_ batch: DecodedBatch) -> [AggregateKey] {
+        let index = max(takenIndex, snapshots.installedIndex)
+        var missing: [AggregateKey] = []
+        for place in batch.indices {
+            do {
+                try batch[place].command?.findMissing(completeAfter: index, &missing)
+            } catch { fail(reading: batch[place].entry, error) }
+        }
+        return missing
     }
 
     private func fetch(_ keys: [AggregateKey]) {
@@ -97,7 +106,7 @@ extension ShardHost {
         }
     }
 
-    private func apply(_ entry: LogEntry, _ command: DecodedEntry?) {
+    private func apply(_ entry: LogEntry, _ command: (any DecodedEntry)?) {
         precondition(
             entry.index == appliedIndex + 1, "\(group) applies \(entry.index) after \(appliedIndex)"
         )
@@ -106,26 +115,23 @@ extension ShardHost {
         var outcome = ProposalOutcome.applied(entry.index)
         var verdict: ApplyVerdict?
         if let command {
-            verdict = decoded(command.apply, of: entry)
+            do { verdict = try command.apply() } catch { fail(reading: entry, error) }
             if case .stale(let key) = verdict { outcome = .stale(key) }
         }
         comparison.own.note(entry, verdict)
         if StateChecksums.isEnd(entry.index) {
-            comparison.own.endWindow(at: entry.index, rows: table.takeWindow())
+            // A leader's services still read what has just finished.
+            let rows = table.takeWindow(sheds: !raft.isLeader)
+            comparison.own.endWindow(at: entry.index, rows: rows)
         } else {
             table.prepareWindow()
         }
+        guard !proposals.isEmpty else { return }
         proposals.removeValue(forKey: entry.index)?.resumption.resume(returning: outcome)
     }
 
     /// An unreadable committed entry is a broken invariant: every replica has it.
-    private func decoded<Value>(
-        _ body: () throws(Primitives.DecodingError) -> Value, of entry: LogEntry
-    ) -> Value {
-        do {
-            return try body()
-        } catch {
-            preconditionFailure("\(group) cannot read committed entry \(entry.index): \(error)")
-        }
+    private func fail(reading entry: LogEntry, _ error: Primitives.DecodingError) -> Never {
+        preconditionFailure("\(group) cannot read committed entry \(entry.index): \(error)")
     }
 }

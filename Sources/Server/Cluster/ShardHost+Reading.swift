@@ -8,13 +8,15 @@ import StateStore
 struct GatheredLoads {
     var keys: [AggregateKey] = []
     var waiters: [Resumption<Void>] = []
+    /// The keys of the read in flight.
+    var reading: [AggregateKey] = []
     var isRunning = false
 }
 
 extension ShardHost {
     /// Loads aggregates into memory, unless they are there.
     func load(_ keys: [AggregateKey]) async {
-        guard keys.contains(where: { !table.knows($0) }) else { return }
+        guard keys.count(where: { !table.keep($0) }) > 0 else { return }
         await loop.suspend { waiter in
             loads.keys += keys
             loads.waiters.append(waiter)
@@ -27,11 +29,11 @@ extension ShardHost {
     private func runLoads() async {
         while !loads.waiters.isEmpty {
             let taken = loads
-            loads = GatheredLoads(isRunning: true)
+            loads = GatheredLoads(reading: taken.keys, isRunning: true)
             await read(taken.keys)
             for waiter in taken.waiters { waiter.resume() }
         }
-        loads.isRunning = false
+        loads = GatheredLoads()
     }
 
     private func read(_ keys: [AggregateKey]) async {

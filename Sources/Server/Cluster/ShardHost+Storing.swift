@@ -22,6 +22,7 @@ extension ShardHost {
         configurationBeingStored = configuration
         let encoded = isNew ? configuration.encoded : nil
         let removed = table.removedKeys
+        takenIndex = appliedIndex
         let (group, index, term, rows) = (group, appliedIndex, appliedTerm, table.takeDirty())
         return TakenChanges(group: group, appliedIndex: index) {
             StateBatch(
@@ -38,6 +39,8 @@ extension ShardHost {
     }
 
     func written() {
+        // A read that began before this write would bring back an older state of an evicted key.
+        for key in loads.reading + loads.keys { table.keep(key) }
         table.written()
         if let configuration = configurationBeingStored { storedConfiguration = configuration }
         configurationBeingStored = nil

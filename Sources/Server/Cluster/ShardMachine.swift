@@ -7,22 +7,29 @@ public protocol ShardAggregate: Sendable {
     func row(key: AggregateKey) -> AggregateRow
     /// Reads a row that `row` has made.
     init(row: AggregateRow) throws(Primitives.DecodingError)
+    /// Whether the next entries are unlikely to read it: a follower then keeps only this row.
+    func isFinished(as row: AggregateRow) -> Bool
+}
+
+extension ShardAggregate {
+    public func isFinished(as row: AggregateRow) -> Bool { false }
 }
 
 /// The meaning of a shard's log: a value that all replicas change alike.
 ///
-/// `apply` is deterministic in the table and the entry. It reads and writes only aggregates that
-/// `keys` names for the entry, so that the shard can load them first.
+/// `apply` is deterministic in the table and the entry. It reads only aggregates that `addKeys`
+/// names for the entry, so that the shard can load them first.
 public protocol ShardMachine: Sendable {
     associatedtype Aggregate: ShardAggregate
     associatedtype Entry: Sendable = [UInt8]
 
-    /// Decodes a payload, once for `keys` and `apply`.
+    /// Decodes a payload, once for `addKeys` and `apply`.
     static func entry(of payload: [UInt8]) throws(Primitives.DecodingError) -> Entry
 
-    /// The aggregates that an entry reads or writes.
-    static func keys(of entry: Entry, in group: GroupID) throws(Primitives.DecodingError)
-        -> EntryKeys
+    /// Names the aggregates that an entry reads.
+    static func addKeys(
+        of entry: Entry, in group: GroupID, to keys: inout EntryKeys
+    ) throws(Primitives.DecodingError)
 
     /// The encoding of rows, and the result of entries: a new number for each change that gives
     /// other bytes for the same entries. Only replicas with the same number are compared.
@@ -57,14 +64,26 @@ extension ShardMachine where Entry == [UInt8] {
     public static func entry(of payload: [UInt8]) -> [UInt8] { payload }
 }
 
-/// The aggregates that an entry reads or writes.
+/// The aggregates that an entry reads.
 public struct EntryKeys: Hashable, Sendable {
     /// They may exist.
     public var known: [AggregateKey] = []
     /// The entry creates them, under new random ids: they need no look-up.
     public var created: [AggregateKey] = []
+    /// They had no row when the log was applied through `absentAt`. A replica that has all later
+    /// changes in memory needs no look-up, and finds the same as with one.
+    public var absent: [AggregateKey] = []
+    public var absentAt: LogIndex = 0
 
     public init() {}
+
+    public var all: [AggregateKey] { known + created + absent }
+
+    mutating func removeAll() {
+        known.removeAll(keepingCapacity: true)
+        created.removeAll(keepingCapacity: true)
+        absent.removeAll(keepingCapacity: true)
+    }
 }
 
 /// The outcome of a committed entry.

@@ -18,25 +18,24 @@ protocol ShardTable: AnyObject, Sendable {
     /// Makes a check whether the machine can read a row, for one thread.
     var soundness: @Sendable () -> (AggregateRow) -> Bool { get }
 
-    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> DecodedEntry
-    /// Adds an entry's aggregates that are not in memory to `missing`: they have to be admitted
-    /// before it is applied.
-    func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey])
+    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> any DecodedEntry
 
     func knows(_ key: AggregateKey) -> Bool
+    /// `AggregateTable.keep`.
+    @discardableResult func keep(_ key: AggregateKey) -> Bool
     /// Adds stored rows of unknown keys; a key without a row has none. Returns the damage of an
     /// unreadable row, and adds nothing then.
     func admit(_ rows: [AggregateRow], for keys: [AggregateKey]) -> RowDamage?
 
     /// `AggregateTable.removedKeys`.
     var removedKeys: [AggregateKey] { get }
-    /// The changes since the last call; the caller encodes and writes them.
+    /// The changes since the last call; the caller seals and writes them.
     func takeDirty() -> @Sendable () -> [AggregateRow]
     func written()
     func notWritten()
     func trim()
     /// `AggregateTable.takeWindow`.
-    func takeWindow() -> [UInt32]
+    func takeWindow(sheds: Bool) -> [UInt32]
     func prepareWindow()
     /// `ShardMachine.expired`.
     func expired() -> [(kind: AggregateKind, createdBefore: Int64)]
@@ -45,9 +44,34 @@ protocol ShardTable: AnyObject, Sendable {
 }
 
 /// A committed entry that waits to be applied to its table.
-struct DecodedEntry {
-    let keys: EntryKeys
-    let apply: () throws(Primitives.DecodingError) -> ApplyVerdict
+protocol DecodedEntry: AnyObject {
+    /// `AggregateTable.findMissing`: those aggregates have to be admitted before it is applied.
+    func findMissing(
+        completeAfter index: LogIndex, _ missing: inout [AggregateKey]
+    ) throws(Primitives.DecodingError)
+    func apply() throws(Primitives.DecodingError) -> ApplyVerdict
+}
+
+private final class MachineEntry<Machine: ShardMachine>: DecodedEntry {
+    private let table: MachineTable<Machine>
+    private let entry: Machine.Entry
+
+    init(_ payload: [UInt8], for table: MachineTable<Machine>) throws(Primitives.DecodingError) {
+        self.table = table
+        entry = try Machine.entry(of: payload)
+    }
+
+    func findMissing(
+        completeAfter index: LogIndex, _ missing: inout [AggregateKey]
+    ) throws(Primitives.DecodingError) {
+        table.keys.removeAll()
+        try Machine.addKeys(of: entry, in: table.group, to: &table.keys)
+        table.aggregates.findMissing(table.keys, completeAfter: index, &missing)
+    }
+
+    func apply() throws(Primitives.DecodingError) -> ApplyVerdict {
+        try Machine.apply(entry, in: table.group, to: &table.aggregates)
+    }
 }
 
 /// A stored row that cannot be read: this node did not write it so.
@@ -67,7 +91,9 @@ struct RowDamage: Error, Hashable, Sendable, CustomStringConvertible {
 // actor of the loop, and by `Replica`, which asks the loop whether it runs on it.
 @usableFromInline
 final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable {
-    private let group: GroupID
+    fileprivate let group: GroupID
+    /// Those of one entry at a time, in buffers that are reused.
+    fileprivate var keys = EntryKeys()
     @usableFromInline var aggregates: AggregateTable<Machine.Aggregate>
     var sealing: RowSealing?
 
@@ -93,19 +119,12 @@ final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable
         }
     }
 
-    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> DecodedEntry {
-        let entry = try Machine.entry(of: payload)
-        return DecodedEntry(keys: try Machine.keys(of: entry, in: group)) {
-            [self] () throws(Primitives.DecodingError) in
-            try Machine.apply(entry, in: group, to: &aggregates)
-        }
-    }
-
-    func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey]) {
-        aggregates.findMissing(keys, &missing)
+    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> any DecodedEntry {
+        try MachineEntry(payload, for: self)
     }
 
     func knows(_ key: AggregateKey) -> Bool { aggregates.knows(key) }
+    func keep(_ key: AggregateKey) -> Bool { aggregates.keep(key) }
 
     func admit(_ rows: [AggregateRow], for keys: [AggregateKey]) -> RowDamage? {
         do throws(RowDamage) {
@@ -149,18 +168,23 @@ final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable
     }
 
     func takeDirty() -> @Sendable () -> [AggregateRow] {
-        let changed = aggregates.takeDirty()
-        guard let seal = sealing?.seal(ofRows: changed.count) else {
-            return { changed.map { $0.row } }
-        }
-        return { seal(changed.map { $0.row }) }
+        let rows = aggregates.takeDirty()
+        guard let seal = sealing?.seal(ofRows: rows.count) else { return { rows } }
+        return { seal(rows) }
     }
 
     func written() { aggregates.written() }
     func notWritten() { aggregates.notWritten() }
     func trim() { aggregates.trim() }
-    func takeWindow() -> [UInt32] { aggregates.takeWindow() }
-    func prepareWindow() { aggregates.prepareWindow() }
+    func takeWindow(sheds: Bool) -> [UInt32] { aggregates.takeWindow(sheds: sheds) }
+
+    func prepareWindow() {
+        // A window of payments stays below the count, so none of their rows is encoded twice.
+        let count = 1024
+        if aggregates.places.hasOldOfWindow(leaving: count) {
+            aggregates.prepareWindow(leaving: count)
+        }
+    }
 
     func expired() -> [(kind: AggregateKind, createdBefore: Int64)] {
         Machine.expired(in: group, aggregates)

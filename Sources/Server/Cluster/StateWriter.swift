@@ -2,7 +2,7 @@ public import Environment
 public import Primitives
 public import StateStore
 
-/// A shard's changes, encoded on the writing thread and not on the loop.
+/// A shard's changes, sealed on the writing thread and not on the loop.
 struct TakenChanges: Sendable {
     let group: GroupID
     let appliedIndex: LogIndex

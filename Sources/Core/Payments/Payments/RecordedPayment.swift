@@ -33,15 +33,31 @@ public struct RecordedPayment: Hashable, Sendable {
     }
 
     /// A new payment, from its first event; nil for any other event.
-    public init?(first event: PaymentEvent, at stamp: Timestamp, keepsHistory: Bool) {
+    ///
+    /// - Parameter bytes: as for `evolve`.
+    public init?(
+        first event: PaymentEvent, at stamp: Timestamp, keepsHistory: Bool,
+        bytes: ArraySlice<UInt8>? = nil
+    ) {
         guard let payment = Payment(first: event) else { return nil }
         self.payment = payment
-        if keepsHistory { history = History(lastAt: stamp, events: event.encoded) }
+        guard keepsHistory else { return }
+        var events: [UInt8] = []
+        events.reserveCapacity((bytes?.count ?? 160) + Self.answerByteCount)
+        if let bytes { events += bytes } else { events.append(encoding: event) }
+        history = History(lastAt: stamp, events: events)
     }
 
+    /// Room for the issuer's answer, which follows nearly every creation.
+    private static let answerByteCount = 48
+
     /// Applies one more event.
+    ///
+    /// - Parameter bytes: its binary form, where the caller has it. Of several events with one
+    ///   stamp the first may bring the bytes of all, and the others none.
     public mutating func evolve(
-        _ event: PaymentEvent, at stamp: Timestamp, keepsHistory: Bool
+        _ event: PaymentEvent, at stamp: Timestamp, keepsHistory: Bool,
+        bytes: ArraySlice<UInt8>? = nil
     ) throws(Misfit) {
         let isOld =
             history.map {
@@ -51,7 +67,7 @@ public struct RecordedPayment: Hashable, Sendable {
         try payment.evolve(event)
         guard history != nil else { return }
         history!.lastAt = max(history!.lastAt, stamp)
-        history!.events.append(encoding: event)
+        if let bytes { history!.events += bytes } else { history!.events.append(encoding: event) }
     }
 
     /// The stamp of the last event; nil where only the state is known.

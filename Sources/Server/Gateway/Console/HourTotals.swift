@@ -24,7 +24,7 @@ extension GatewayMachine {
         let (owner, hour) = (MerchantMode(scope), HourTotals.hour(of: context.stamp))
         let key = AggregateKey.totals(owner, at: context.stamp, in: context.group)
         var totals = HourTotals(owner: owner, hour: hour)
-        if case .totals(let found) = table[key], found.hour == hour { totals = found }
+        if case .totals(let found) = table.take(key), found.hour == hour { totals = found }
         totals.count(events, captured: captured, scope.currency)
         table.set(key, .totals(totals))
     }

@@ -11,29 +11,33 @@ struct EntryContext {
     let stamp: Timestamp
     let keepsEvents: Bool
     let keepsTotals: Bool
-    let tellsAllChanges: Bool
-    let answersByVersion: Bool
-    let namesDueOwners: Bool
-    let requestID: String?
+    private(set) var tellsAllChanges = false
+    private(set) var answersByVersion = false
+    private(set) var namesDueOwners = false
+    private(set) var isCorrected = false
+    /// The id of the first request whose command the entry begins or ends.
+    private(set) var requestID: String?
     /// Nil before version 5 of the cluster.
     private(set) var testLead: Int64?
+    let paymentBytes: ArraySlice<UInt8>?
     /// The shard's stamp, for an entry of an earlier time.
     var replayedAt: Timestamp?
 
     init(_ entry: ShardEntry, _ group: GroupID) {
-        self.group = group
-        stamp = entry.stamp
-        keepsEvents = entry.keepsEvents
-        keepsTotals = entry.keepsTotals
-        tellsAllChanges = entry.tellsAllChanges
-        answersByVersion = entry.events.contains {
-            if case .answersByVersion = $0 { true } else { false }
+        (self.group, stamp, paymentBytes) = (group, entry.stamp, entry.paymentBytes)
+        (keepsEvents, keepsTotals) = (entry.keepsEvents, entry.keepsTotals)
+        for (place, event) in entry.events.enumerated() {
+            switch event {
+            case .testClock(let lead) where place == 1: testLead = lead
+            case .allChangesTold: tellsAllChanges = true
+            case .answersByVersion: answersByVersion = true
+            case .dueOwnersNamed: namesDueOwners = true
+            case .clockCorrected: isCorrected = true
+            case .keyClaimed(let key, _), .keyCompleted(let key, _, _):
+                if requestID == nil { requestID = key.requestID }
+            default: continue
+            }
         }
-        namesDueOwners = entry.events.contains {
-            if case .dueOwnersNamed = $0 { true } else { false }
-        }
-        requestID = entry.requestID
-        if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
     }
 
     /// False for a key that another replica may have removed before a replay.
@@ -63,16 +67,20 @@ extension ShardEntry {
         events.contains { if case .clockCorrected = $0 { true } else { false } }
     }
 
-    var tellsAllChanges: Bool {
-        events.contains { if case .allChangesTold = $0 { true } else { false } }
-    }
-
     var keepsTotals: Bool {
-        if case .countsInTotals? = events.dropFirst(2).first { true } else { false }
+        if events.count > 2, case .countsInTotals = events[2] { true } else { false }
     }
 }
 
 extension ShardEvent {
+    /// The idempotency key that it claims or completes.
+    var claim: IdempotencyClaim? {
+        switch self {
+        case .keyClaimed(let key, _), .keyCompleted(let key, _, _): key.claim
+        default: nil
+        }
+    }
+
     /// Whether its entry needs `allChangesTold`.
     var isToldInTwoWays: Bool {
         guard case .payment(_, _, let events) = self else { return false }
@@ -222,9 +230,11 @@ extension MerchantRecord {
 
 extension RecordedPayment {
     /// Applies an event of this shard's log; see `Payment.mustEvolve`.
-    mutating func mustEvolve(_ event: PaymentEvent, _ context: EntryContext) {
+    mutating func mustEvolve(
+        _ event: PaymentEvent, bytes: ArraySlice<UInt8>?, _ context: EntryContext
+    ) {
         do throws(Misfit) {
-            try evolve(event, at: context.stamp, keepsHistory: context.keepsEvents)
+            try evolve(event, at: context.stamp, keepsHistory: context.keepsEvents, bytes: bytes)
         } catch {
             preconditionFailure(
                 "\(payment.id) at version \(payment.version) does not take \(event.name): "

@@ -11,6 +11,24 @@ extension GatewayMachine {
         table.set(row.key(in: group), .money(row))
     }
 
+    static func addBooks(
+        of events: [PaymentEvent], _ scope: PaymentScope, _ group: GroupID,
+        to keys: inout [AggregateKey]
+    ) {
+        let (owner, settled) = (MerchantMode(scope), scope.settlementCurrency)
+        keys.append(.merchantBooks(scope, in: group))
+        if let link = scope.link {
+            keys.append(.books(owner, scope.currency, with: link, in: group))
+            if settled != scope.currency {
+                keys.append(.books(owner, settled, with: link, in: group))
+            }
+        }
+        if events.contains(where: { $0.mayChangeAvailable }) {
+            keys.append(.purse(owner, settled, in: group))
+        }
+        SurplusBooks.addKeys(of: events, scope, group, to: &keys)
+    }
+
     static func keys(of payout: PayoutTerms, _ group: GroupID) -> [AggregateKey] {
         let (owner, currency) = (payout.owner, payout.amount.currency)
         return [
@@ -44,7 +62,7 @@ extension GatewayMachine {
         guard adjustment.to.belongsToMerchant, !adjustment.isVoid else {
             return postToLink(adjustment.ledger.first, in: adjustment.credited.currency)
         }
-        post(adjustment.ledger, of: .adjustment(adjustment), with: link, context, &table)
+        post(adjustment.ledger[...], of: .adjustment(adjustment), with: link, context, &table)
     }
 
     /// Posts a payment's entries from a place on. Of a converted one the link's books have all
@@ -56,27 +74,27 @@ extension GatewayMachine {
         let source = BalanceTransaction.Source.payment(payment)
         guard let converted = ConvertedEntry.all(of: payment)?[place...], let link = scope.link
         else {
-            return post(
-                Array(payment.ledger[place...]), of: source, with: scope.link, context, &table)
+            return post(payment.ledger[place...], of: source, with: scope.link, context, &table)
         }
         let key = AggregateKey.books(source.owner, scope.currency, with: link, in: context.group)
         var books = LedgerBalances(table.take(key))
         for entry in converted { books.post(entry.presented) { _ in true } }
         table.set(key, .books(books, owner: "link:\(link)"))
-        post(converted.map(\.settled), of: source, with: link, context, &table)
+        post(converted.map(\.settled)[...], of: source, with: link, context, &table)
     }
 
     /// Posts entries to the merchant's books and to those with the link or bank.
     static func post(
-        _ entries: [LedgerEntry], of source: BalanceTransaction.Source, with link: String?,
+        _ entries: ArraySlice<LedgerEntry>, of source: BalanceTransaction.Source,
+        with link: String?,
         _ context: EntryContext, _ table: inout Table
     ) {
         let (owner, currency) = (source.owner, source.currency)
         guard let link else { preconditionFailure("\(owner.merchant) has an entry and no link") }
         let merchantKey = AggregateKey.books(owner, currency, in: context.group)
         let linkKey = AggregateKey.books(owner, currency, with: link, in: context.group)
-        var merchant = LedgerBalances(table.take(merchantKey))
-        var own = LedgerBalances(table.take(linkKey))
+        var (merchant, merchantName) = take(merchantKey, owner.merchant.description, &table)
+        var (own, linkName) = take(linkKey, "link:\(link)", &table)
         let totals = (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal)
         for entry in entries {
             merchant.post(entry) { $0.belongsToMerchant }
@@ -85,8 +103,8 @@ extension GatewayMachine {
         precondition(
             totals == (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal),
             "\(context.group): debits and credits in \(currency.code) differ")
-        table.set(merchantKey, .books(merchant, owner: owner.merchant.description))
-        table.set(linkKey, .books(own, owner: "link:\(link)"))
+        table.set(merchantKey, .books(merchant, owner: merchantName))
+        table.set(linkKey, .books(own, owner: linkName))
         guard context.testLead != nil else { return }
         for transaction in source.transactions where transaction.isChanged(by: entries) {
             let isPending = transaction.availableSince == nil
@@ -95,6 +113,14 @@ extension GatewayMachine {
             store(.transaction(line), context.group, &table)
             if !isPending { makeAvailable(transaction, merchant, context, &table) }
         }
+    }
+
+    /// Books that the caller sets next, and their owner, which follows from the key.
+    private static func take(
+        _ key: AggregateKey, _ owner: @autoclosure () -> String, _ table: inout Table
+    ) -> (LedgerBalances, owner: String) {
+        if case .books(let sums, let known)? = table.take(key) { return (sums, known) }
+        return (LedgerBalances(), owner())
     }
 
     private static func makeAvailable(
@@ -131,7 +157,7 @@ extension GatewayMachine {
         case .payout(let payout):
             let count = if case .money(.payout(let old))? = before { old.ledger.count } else { 0 }
             post(
-                Array(payout.ledger[count...]), of: .payout(payout), with: payout.terms.bank,
+                payout.ledger[count...], of: .payout(payout), with: payout.terms.bank,
                 context, &table)
         case .adjustment(let adjustment): post(adjustment, context, &table)
         case .file(let file):
@@ -163,7 +189,7 @@ extension LedgerBalances {
 
 extension BalanceTransaction {
     /// Whether the entries post it, or settle it.
-    fileprivate func isChanged(by entries: [LedgerEntry]) -> Bool {
+    fileprivate func isChanged(by entries: ArraySlice<LedgerEntry>) -> Bool {
         let settlement = entry.cause.settledBy.map { LedgerEntry.Cause.settlement($0) }
         return entries.contains {
             $0.isPosted && ($0.cause == entry.cause || $0.cause == settlement)
@@ -179,6 +205,14 @@ extension BalanceTransaction {
 }
 
 extension PaymentEvent {
+    /// False for the events of a payment's first entry, which add nothing to its ledger.
+    var mayPost: Bool {
+        switch self {
+        case .created, .attemptStarted: false
+        default: true
+        }
+    }
+
     var mayChangeAvailable: Bool {
         switch self {
         case .settled, .disputeOpened, .disputeEscalated, .disputeClosed, .disputeCovered,

@@ -67,12 +67,14 @@ extension Replica where Machine == GatewayMachine {
 
 extension GatewayMachine {
     /// Keeps the list of open reviews, and returns the event for a review that has just opened or
-    /// closed.
+    /// closed. `known` is the review before the event, and then the one after it.
     static func follow(
-        _ before: Review?, of payment: Payment, _ group: GroupID,
+        _ known: inout Review?, of payment: Payment, _ group: GroupID,
         _ table: inout AggregateTable<GatewayAggregate>
     ) -> Announcement? {
-        guard let review = payment.review, review != before,
+        let before = known
+        known = payment.review
+        guard let review = known, review != before,
             // A processor's own capture may revive a canceled payment.
             before?.closing == nil || review.closing == nil
         else { return nil }

@@ -17,42 +17,36 @@ public enum GatewayMachine: ShardMachine {
 
     public static func keys(of entry: ShardEntry, in group: GroupID) -> EntryKeys {
         var keys = EntryKeys()
-        keys.known.reserveCapacity(10)
+        addKeys(of: entry, in: group, to: &keys)
+        return keys
+    }
+
+    public static func addKeys(of entry: ShardEntry, in group: GroupID, to keys: inout EntryKeys) {
         keys.known.append(.shard(group))
-        let keepsEvents = entry.keepsEvents
+        keys.absentAt = entry.keysAbsentAt ?? 0
+        func add(_ claim: IdempotencyClaim) {
+            let key = AggregateKey.idempotency(claim, in: group)
+            if keys.absentAt > 0 { keys.absent.append(key) } else { keys.known.append(key) }
+        }
         for event in entry.events {
             switch event {
             case .payment(let scope, let base, let events):
                 let payment = AggregateKey.payment(scope.payment, in: group)
                 if base == 0 { keys.created.append(payment) } else { keys.known.append(payment) }
-                for case .attemptStarted(let start) in events {
-                    keys.created.append(
-                        .attempt(start.trace, start.arrangement, of: scope.merchant, in: group))
-                }
-                keys.known.append(.merchantBooks(scope, in: group))
                 if let id = scope.debited { keys.known.append(.method(id, in: group)) }
-                if let link = scope.link {
-                    keys.known.append(
-                        .books(MerchantMode(scope), scope.currency, with: link, in: group))
-                    if case let other = scope.settlementCurrency, other != scope.currency {
-                        keys.known.append(.books(MerchantMode(scope), other, with: link, in: group))
-                    }
+                if events.contains(where: { $0.mayPost }) {
+                    addBooks(of: events, scope, group, to: &keys.known)
                 }
-                if events.contains(where: { $0.mayChangeAvailable }) {
-                    keys.known.append(
-                        .purse(MerchantMode(scope), scope.settlementCurrency, in: group))
-                }
-                SurplusBooks.addKeys(of: events, scope, group, to: &keys.known)
-                if keepsEvents { keys.known.append(.feed(MerchantMode(scope), in: group)) }
+                if entry.keepsEvents { keys.known.append(.feed(MerchantMode(scope), in: group)) }
                 if entry.keepsTotals {
                     keys.known.append(.totals(MerchantMode(scope), at: entry.stamp, in: group))
                 }
             case .methodCreated(let method):
                 keys.created.append(.method(method.id, in: group))
             case .keyClaimed(let facts, _):
-                keys.known.append(.idempotency(facts.claim, in: group))
+                add(facts.claim)
             case .keyCompleted(let facts, let reference, let payment):
-                keys.known.append(.idempotency(facts.claim, in: group))
+                add(facts.claim)
                 if let payment { keys.known.append(.payment(payment, in: group)) }
                 if case .paymentMethod(let id) = reference {
                     keys.known.append(.method(id, in: group))
@@ -88,9 +82,7 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += RetentionRows.aliases(among: rows, in: group)
             case .replayed(let entries):
                 // A restore may have carried a row that such an entry creates.
-                for inner in entries.map({ Self.keys(of: $0, in: group) }) {
-                    keys.known += inner.known + inner.created
-                }
+                for inner in entries { keys.known += Self.keys(of: inner, in: group).all }
             case .recordTold(let record, _):
                 keys.known += [.record(record, in: group), .feed(record.owner, in: group)]
             case .changesKept:
@@ -101,7 +93,6 @@ public enum GatewayMachine: ShardMachine {
                 break
             }
         }
-        return keys
     }
 
     public static func apply(
@@ -116,8 +107,8 @@ public enum GatewayMachine: ShardMachine {
         for event in entry.events {
             if let key = staleKey(of: event, entry.stamp, group, table) { return .stale(key) }
         }
-        facts.stamp = entry.isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
         let context = EntryContext(entry, group)
+        facts.stamp = context.isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
         if let log = ChangeLog(entry, in: group) {
             for event in entry.events {
                 log.record(event, in: &table) { evolve(event, context, &$0, &facts) }
@@ -345,6 +336,8 @@ public enum GatewayMachine: ShardMachine {
         let wasDue = current?.payment.expires
         let captured = current?.payment.amountCaptured ?? 0
         var lines: [EventLine] = []
+        lines.reserveCapacity(2)
+        var review = current?.payment.review
         for (place, event) in events.enumerated() {
             facts.note(tracesOf: event)
             if case .attemptStarted(let start) = event {
@@ -357,14 +350,15 @@ public enum GatewayMachine: ShardMachine {
                     .attempt(place))
             }
             let before = current?.payment.status
-            let review = current?.payment.review
+            let bytes = place == 0 ? context.paymentBytes : context.paymentBytes?.prefix(0)
             if current == nil {
                 current = RecordedPayment(
-                    first: event, at: context.stamp, keepsHistory: context.keepsEvents)
+                    first: event, at: context.stamp, keepsHistory: context.keepsEvents, bytes: bytes
+                )
                 precondition(
                     current != nil, "\(scope.payment): \(event.name) came before its creation")
             } else {
-                current!.mustEvolve(event, context)
+                current!.mustEvolve(event, bytes: bytes, context)
             }
             index(event, of: current!.payment, group, &table)
             guard context.keepsEvents else { continue }
@@ -372,7 +366,7 @@ public enum GatewayMachine: ShardMachine {
             let told = current!.payment.announcements(
                 of: event, before: before, next: next, tellsAll: context.tellsAllChanges)
             for one in told { lines.append(context.line(of: one, current!.payment)) }
-            if let told = follow(review, of: current!.payment, group, &table) {
+            if let told = follow(&review, of: current!.payment, group, &table) {
                 lines.append(context.line(of: told, current!.payment))
             }
         }

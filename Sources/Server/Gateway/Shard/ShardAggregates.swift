@@ -7,12 +7,12 @@ public import StateStore
 /// The objects that a merchant shard stores, one row each.
 public enum GatewayAggregate: Hashable, Sendable {
     // Large ones are behind a pointer, as tables and queues move aggregates.
-    indirect case payment(RecordedPayment)
+    case payment(RecordedPayment)
     indirect case method(PaymentMethod)
     indirect case idempotency(IdempotencyRecord, merchant: MerchantID)
     /// Sums of a merchant's accounts, or of the shard's accounts with one link.
     case books(LedgerBalances, owner: String)
-    indirect case shard(ShardFacts)
+    case shard(ShardFacts)
     /// The attempt of a reference: a line of the index by link and reference.
     case attempt(PaymentIndexEntry)
     /// The time at which an object's timer fires. Nil means the same as no row.
@@ -20,7 +20,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     /// Any merchant record.
     case record(MerchantRecord)
     /// A part of the events of a merchant in one mode.
-    indirect case feed(FeedPage)
+    case feed(FeedPage)
     /// The object of an event, where that is no payment, and what it was before.
     indirect case eventCopy(EventCopy)
     /// An endpoint's delivery position.
@@ -30,9 +30,9 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case money(MoneyRow)
     indirect case backup(BackupRow)
     indirect case changes(ChangePage)
-    indirect case totals(HourTotals)
+    case totals(HourTotals)
     indirect case auditPlace(AuditPlace)
-    indirect case opaque(OpaqueRow)
+    case opaque(OpaqueRow)
 
     /// The record of the row. Methods are records too, in rows of an older form.
     package var record: MerchantRecord? {
@@ -179,12 +179,24 @@ extension AggregateKey {
         return AggregateKey(group: group, kind: .books, name: name)
     }
 
+    private static let shardName = AggregateName("shard")
+
     package static func shard(_ group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .shard, id: "shard")
+        AggregateKey(group: group, kind: .shard, name: shardName)
     }
 }
 
 extension GatewayAggregate: ShardAggregate {
+    public func isFinished(as row: AggregateRow) -> Bool {
+        switch self {
+        case .payment(let recorded):
+            if case .succeeded = recorded.payment.status { !row.isOpen } else { false }
+        case .idempotency: !row.isOpen
+        case .method, .attempt, .eventCopy: true
+        default: row.key.kind == .transaction || row.key.kind == .feedPage
+        }
+    }
+
     public func row(key: AggregateKey) -> AggregateRow {
         var writer = ByteWriter(capacity: 608)
         let owner: String

@@ -3,53 +3,15 @@ public import Payments
 public import Primitives
 package import StateStore
 
-/// The merchant and link of a payment's events: they name all aggregates that `apply` needs,
-/// without reading the payment.
-public struct PaymentScope: Hashable, Sendable {
-    public let payment: PaymentID
-    public let merchant: MerchantID
-    public let isLive: Bool
-    public let currency: Currency
-    /// That of the merchant's books; another one from version 12 of the cluster on.
-    public let settlementCurrency: Currency
-    /// The link whose books the events may change; nil without any attempt.
-    public let link: String?
-    /// The method whose mandate the events may begin or end. From version 12 on.
-    public let debited: PaymentMethodID?
-
-    public init(_ payment: Payment) {
-        self.payment = payment.id
-        merchant = payment.merchant
-        isLive = payment.isLive
-        currency = payment.terms.amount.currency
-        settlementCurrency = payment.settlementCurrency
-        link = payment.attempts.last?.trace.link
-        let hasMandate = payment.attempts.last?.presence.regional?.mandate != nil
-        debited = hasMandate ? payment.attempts.last?.method.id : nil
-    }
-}
-
-/// The parts of an outcome, which is built once the entry's events are applied.
-public enum OutcomeReference: Hashable, Sendable {
-    case payment
-    case declined(attempt: Int)
-    case incrementDeclined(attempt: Int, number: Int)
-    case refund(number: Int)
-    case paymentMethod(PaymentMethodID)
-    indirect case refused(Refusal)
-    /// Any other object. From version 3 on.
-    case record(MerchantRecord)
-}
-
-/// One fact in an entry of a merchant shard's log.
+/// One fact in an entry of a merchant shard's log. Large cases are boxed, as each loop copies it.
 public enum ShardEvent: Hashable, Sendable {
     /// Events of one payment, decided on its version `base`; 0 for one that does not exist yet.
-    case payment(PaymentScope, base: UInt64, events: [PaymentEvent])
+    indirect case payment(PaymentScope, base: UInt64, events: [PaymentEvent])
     indirect case methodCreated(PaymentMethod)
     /// A command with a key has started, and has no outcome yet.
-    case keyClaimed(KeyFacts, awaited: AwaitedOutcome)
+    indirect case keyClaimed(KeyFacts, awaited: AwaitedOutcome)
     /// A command with a key is done; its outcome shows `payment`.
-    case keyCompleted(KeyFacts, OutcomeReference, payment: PaymentID?)
+    indirect case keyCompleted(KeyFacts, OutcomeReference, payment: PaymentID?)
     /// The entry's stamp is correct, even if earlier ones are later. From version 2 on.
     case clockCorrected
     /// The entry's payments keep their earlier states, and merchants are told of its events: first
@@ -124,150 +86,6 @@ public struct RowName: Hashable, Sendable, BinaryCodable {
     }
 }
 
-/// The facts that are stored for an idempotency key, whatever its outcome.
-public struct KeyFacts: Hashable, Sendable {
-    public let merchant: MerchantID
-    public let claim: IdempotencyClaim
-    /// The first request's id.
-    public let requestID: String
-
-    public init(merchant: MerchantID, claim: IdempotencyClaim, requestID: String) {
-        self.merchant = merchant
-        self.claim = claim
-        self.requestID = requestID
-    }
-}
-
-/// One entry of a merchant shard's log: all facts of one decision, applied together or not at all.
-public struct ShardEntry: Hashable, Sendable {
-    /// The leader's stamp; within a shard it only decreases where it is corrected.
-    public let stamp: Timestamp
-    public let events: [ShardEvent]
-
-    /// The version of the binary form.
-    public static let formatVersion: UInt8 = 1
-
-    public init(stamp: Timestamp, events: [ShardEvent]) {
-        self.stamp = stamp
-        self.events = events
-    }
-
-    /// The stamp of an encoded entry, without reading its events.
-    package static func stamp(of payload: [UInt8]) throws(DecodingError) -> Timestamp {
-        var reader = ByteReader(payload)
-        try reader.readVersion(formatVersion)
-        return try reader.field()
-    }
-
-    /// The id of the first request whose command the entry begins or ends.
-    var requestID: String? {
-        for event in events {
-            switch event {
-            case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
-            case .payment, .methodCreated, .answersByVersion, .clockCorrected, .eventsKept,
-                .recordChanged, .changesKept, .removed,
-                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceAvailable,
-                .backup,
-                .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .opaque,
-                .allChangesTold, .dueOwnersNamed, .split, .replayed, .recordTold:
-                continue
-            }
-        }
-        return nil
-    }
-}
-
-extension ShardEntry: BinaryCodable {
-    public var encoded: [UInt8] {
-        // The first entry of a payment has some 700 bytes.
-        var writer = ByteWriter(capacity: 960)
-        encode(to: &writer)
-        return writer.takeBytes()
-    }
-
-    public func encode(to writer: inout ByteWriter) {
-        writer.fields(Self.formatVersion, stamp, events)
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        let version = try reader.readByte()
-        guard version == Self.formatVersion else {
-            throw .unsupportedVersion(found: UInt64(version), offset: 0)
-        }
-        stamp = try reader.field()
-        events = try reader.field()
-    }
-}
-
-extension PaymentScope: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) {
-        // Bit 1 says that the settlement currency follows, and bit 2 that a method does.
-        let flags: UInt8 = (isLive ? 1 : 0) | (settlementCurrency == currency ? 0 : 2)
-        writer.fields(payment, merchant, flags | (debited == nil ? 0 : 4), currency)
-        if settlementCurrency != currency { writer.fields(settlementCurrency) }
-        writer.fields(link)
-        if let debited { writer.fields(debited) }
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        payment = try reader.field()
-        merchant = try reader.field()
-        let flags = try reader.readByte()
-        isLive = flags & 1 != 0
-        currency = try reader.field()
-        settlementCurrency = flags & 2 != 0 ? try reader.field() : currency
-        guard (flags & ~4) >> 1 == (settlementCurrency == currency ? 0 : 1) else {
-            throw .invalid(what: "scope of a payment", offset: reader.offset)
-        }
-        link = try reader.field()
-        debited = flags & 4 != 0 ? try reader.field(PaymentMethodID.self) : nil
-    }
-}
-
-extension KeyFacts: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) {
-        writer.fields(merchant, claim, requestID)
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        merchant = try reader.field()
-        claim = try reader.field()
-        requestID = try reader.field()
-    }
-}
-
-extension OutcomeReference: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) {
-        switch self {
-        case .payment: writer.fields(0)
-        case .declined(let attempt): writer.fields(1, UInt64(attempt))
-        case .refund(let number): writer.fields(2, UInt64(number))
-        case .paymentMethod(let id): writer.fields(3, id)
-        case .refused(let refusal): writer.fields(4, refusal)
-        case .incrementDeclined(let attempt, let number):
-            writer.fields(5, UInt64(attempt), UInt64(number))
-        case .record(let record): writer.fields(6, record)
-        }
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        let start = reader.offset
-        switch try reader.readByte() {
-        case 0: self = .payment
-        case 1: self = .declined(attempt: try reader.readInteger(Int.self))
-        case 2: self = .refund(number: try reader.readInteger(Int.self))
-        case 3: self = .paymentMethod(try reader.field())
-        case 4: self = .refused(try reader.field())
-        case 5:
-            self = .incrementDeclined(
-                attempt: try reader.readInteger(Int.self),
-                number: try reader.readInteger(Int.self))
-        case 6: self = .record(try reader.field())
-        default: throw .invalid(what: "outcome reference", offset: start)
-        }
-    }
-}
-
 extension ShardEvent: BinaryCodable {
     private static let replayedTag: UInt8 = 60
 
@@ -309,7 +127,9 @@ extension ShardEvent: BinaryCodable {
         case .changesKept: writer.fields(227 as UInt8)
         case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .dueOwnersNamed: writer.fields(120)
-        case .replayed(let entries): writer.fields(Self.replayedTag, entries)
+        case .replayed(let entries):
+            writer.fields(Self.replayedTag)
+            writer.writeArray(entries) { $0.fields(ShardEntry.formatVersion, $1.stamp, $1.events) }
         case .recordTold(let record, let type): writer.fields(61, record, type.rawValue)
         case .allChangesTold: writer.fields(56)
         case .answersByVersion: writer.fields(185 as UInt8)
@@ -320,11 +140,19 @@ extension ShardEvent: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        try self.init(from: &reader) { _ in }
+    }
+
+    /// - Parameter found: gets the bytes of a payment's events, without their count.
+    init(from reader: inout ByteReader, found: (ArraySlice<UInt8>) -> Void) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
         case 0:
-            self = .payment(
-                try reader.field(), base: try reader.field(), events: try reader.field())
+            let (scope, base): (PaymentScope, UInt64) = (try reader.field(), try reader.field())
+            var again = reader
+            self = .payment(scope, base: base, events: try reader.field())
+            _ = try again.readVarint()
+            found(try again.readRaw(reader.offset - again.offset))
         case 1: self = .methodCreated(try reader.field())
         case 2: self = .keyClaimed(try reader.field(), awaited: try reader.field())
         case 3:

@@ -341,7 +341,9 @@ package actor ShardGateway: LoopActor {
         if keepsChanges, events.isEmpty || events.contains(where: ChangeLog.concerns) {
             kept.append(.changesKept)
         }
-        return ShardEntry(stamp: stamp, events: kept)
+        let isLean = host.clusterVersion.supports(.leanPayments)
+        return ShardEntry(
+            stamp: stamp, events: kept, keysAbsentAt: isLean ? replica.keysAbsentAt(events) : nil)
     }
 
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {

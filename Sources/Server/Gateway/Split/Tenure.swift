@@ -5,7 +5,7 @@ public import Topology
 
 /// A shard's own record of its slots, which stands over the topology's map. A founding shard has
 /// none before its first split, and a child none before its first batch.
-public enum Tenure: Hashable, Sendable {
+public indirect enum Tenure: Hashable, Sendable {
     /// A child that is not open, with the last batch that it has taken.
     case receiving(CopyMark)
     case serving(Holding)

@@ -75,9 +75,7 @@ struct BenchAggregate: ShardAggregate {
 enum RawBenchMachine: ShardMachine {
     typealias Aggregate = BenchAggregate
 
-    static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys { EntryKeys() }
+    static func addKeys(of payload: [UInt8], in group: GroupID, to keys: inout EntryKeys) {}
 
     static func expired(
         in group: GroupID, _ table: AggregateTable<Aggregate>
@@ -92,12 +90,10 @@ enum RawBenchMachine: ShardMachine {
 enum AppliedBenchMachine: ShardMachine {
     typealias Aggregate = BenchAggregate
 
-    static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys {
-        var keys = EntryKeys()
+    static func addKeys(
+        of payload: [UInt8], in group: GroupID, to keys: inout EntryKeys
+    ) throws(Primitives.DecodingError) {
         keys.known.append(try BenchEntry.key(of: payload, in: group))
-        return keys
     }
 
     static func expired(
