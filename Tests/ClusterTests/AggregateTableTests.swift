@@ -116,27 +116,6 @@ struct AggregateTableTests {
         #expect(known(of: 5) == [1, 4])
     }
 
-    @Test("a key that the leader found absent is read only where memory may lack a later change")
-    mutating func absence() {
-        func findMissing(_ number: Int, completeAfter index: LogIndex, after read: [Int] = [])
-            -> Int
-        {
-            var (keys, missing) = (EntryKeys(), read.map(key))
-            (keys.absent, keys.absentAt) = ([key(number)], 10)
-            table.findMissing(keys, completeAfter: index, &missing)
-            return missing.count - read.count
-        }
-        set(0...0, count: 7)
-        let counts = [
-            findMissing(0, completeAfter: 10), findMissing(1, completeAfter: 10),
-            findMissing(2, completeAfter: 11), findMissing(3, completeAfter: 9, after: [3]),
-        ]
-        #expect(counts == [0, 0, 1, 1])
-        #expect(known(of: 4) == [0, 1])
-        #expect(table[key(0)]?.count == 7)
-        #expect(table[key(1)] == nil)
-    }
-
     @Test("the index finds what a dictionary finds, also among equal hashes", arguments: 1...10)
     func index(seed: UInt64) {
         var random = SeededRandom(seed: seed)

@@ -17,9 +17,9 @@ import Testing
     private var table = AggregateTable<GatewayAggregate>(cleanCountMax: 64)
 
     private mutating func apply(
-        _ events: [ShardEvent], at stamp: Timestamp = Samples.now, keysAbsentAt: LogIndex? = nil
+        _ events: [ShardEvent], at stamp: Timestamp = Samples.now, keepsBytes: Bool = false
     ) throws -> ApplyVerdict {
-        let payload = ShardEntry(stamp: stamp, events: events, keysAbsentAt: keysAbsentAt).encoded
+        let payload = ShardEntry(stamp: stamp, events: events, keepsBytes: keepsBytes).encoded
         // As the shard does: only the rows that the entry names are loaded.
         let decoded = try GatewayMachine.entry(of: payload)
         let keys = GatewayMachine.keys(of: decoded, in: group)
@@ -461,13 +461,12 @@ import Testing
         }
     }
 
-    @Test("the second form of an entry has the index behind the stamp")
+    @Test("the second form of an entry differs in its first byte, and is replayed in the first")
     func secondForm() throws {
         let stamp = Timestamp(milliseconds: 3)
-        let entry = ShardEntry(stamp: stamp, events: [.eventsKept], keysAbsentAt: 300)
-        #expect(entry.encoded == [2, 6, 0xAC, 2, 1, 5])
+        let entry = ShardEntry(stamp: stamp, events: [.eventsKept], keepsBytes: true)
+        #expect(entry.encoded == [2, 6, 1, 5])
         #expect(try ShardEntry.stamp(of: entry.encoded) == stamp)
-        // The index is one of the original's log.
         let replay = ShardEntry(stamp: stamp, events: [.replayed([entry])])
         #expect(replay.encoded == [1, 6, 1, 60, 1, 1, 6, 1, 5])
     }
@@ -492,23 +491,21 @@ import Testing
         let (one, two, three) = (try facts(1), try facts(2), try facts(3))
         let entries = [one.begun, one.ended, two.begun + three.begun, two.ended + three.ended]
         var rows: [[AggregateRow]] = []
-        for index in [nil, 0, 9] as [LogIndex?] {
+        for isLean in [false, true] {
             table = AggregateTable(cleanCountMax: 64)
             for events in entries {
-                #expect(try apply([.eventsKept] + events, keysAbsentAt: index) == .applied)
+                #expect(try apply([.eventsKept] + events, keepsBytes: isLean) == .applied)
             }
-            // A key that has a row by now is not claimed again, whatever the leader saw.
-            #expect(try apply([one.begun[1]], keysAbsentAt: index) != .applied)
-            _ = table.takeWindow(sheds: index == 9)
+            _ = table.takeWindow(sheds: isLean)
             #expect(try payment(Samples.payment(1)) == paid(Samples.payment(1)).0)
             rows.append(table.takeDirty())
         }
-        #expect(rows[1] == rows[0] && rows[2] == rows[0])
+        #expect(rows[1] == rows[0])
     }
 
     @Test(
-        "an entry cut anywhere is refused, and never traps", arguments: [nil, 300] as [LogIndex?])
-    func truncated(keysAbsentAt: LogIndex?) throws {
+        "an entry cut anywhere is refused, and never traps", arguments: [false, true])
+    func truncated(keepsBytes: Bool) throws {
         let id = Samples.payment(14)
         let (after, events) = try paid(id)
         let entry = ShardEntry(
@@ -520,7 +517,7 @@ import Testing
                     events: [.created(Samples.creation(id))] + events),
                 .keyClaimed(Samples.key(3), awaited: .attempt(id, number: 0)),
                 .keyCompleted(Samples.key(4), .refused(.alreadyRefunded), payment: nil),
-            ], keysAbsentAt: keysAbsentAt)
+            ], keepsBytes: keepsBytes)
         let bytes = entry.encoded
         #expect(try ShardEntry(encoded: bytes) == entry)
         for count in 0..<bytes.count {

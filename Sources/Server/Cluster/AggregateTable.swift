@@ -1,4 +1,4 @@
-package import Primitives
+import Primitives
 public import StateStore
 
 // The aggregates of one shard that are in memory.
@@ -81,7 +81,7 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// A use without a read; false for an unknown key.
     @discardableResult
-    package mutating func keep(_ key: AggregateKey) -> Bool {
+    mutating func keep(_ key: AggregateKey) -> Bool {
         guard let place = places[key] else { return false }
         if places.isShed(at: place) { unshed(at: place) }
         places.noteUse(of: place)
@@ -94,23 +94,9 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         places.unshed(at: place)
     }
 
-    /// Adds the keys of an entry that have to be read from the store to `missing`, which has those
-    /// of the unapplied entries before it.
-    ///
-    /// - Parameter index: the table has every change that the entries behind this one have made.
-    package mutating func findMissing(
-        _ keys: EntryKeys, completeAfter index: LogIndex, _ missing: inout [AggregateKey]
-    ) {
+    mutating func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey]) {
         for key in keys.created { admit(key, nil) }
         for key in keys.known where !keep(key) { missing.append(key) }
-        // A row from after `absentAt` would be in memory. An earlier entry may read an older one.
-        for key in keys.absent where !keep(key) {
-            if keys.absentAt >= index, !missing.contains(key) {
-                admit(key, nil)
-            } else {
-                missing.append(key)
-            }
-        }
     }
 
     /// Adds the stored aggregate of an unknown key, or that there is none.

@@ -41,8 +41,7 @@ package final class Replay<Machine: ShardMachine> {
     package func apply(_ payload: [UInt8]) throws {
         let entry = try table.decode(entry: payload)
         var missing: [AggregateKey] = []
-        // The indexes that the entry names are those of another log.
-        try entry.findMissing(completeAfter: .max, &missing)
+        try entry.findMissing(&missing)
         if let damage = table.admit(try store.load(missing), for: missing) { throw damage }
         _ = try entry.apply()
         if table.dirtyCount >= Self.dirtyCountMax { try flush() }

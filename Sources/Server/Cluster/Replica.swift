@@ -41,16 +41,6 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         host.onLoop { _ in table.aggregates.knows(key) ? table.aggregates[key] : nil }
     }
 
-    /// The applied index, if memory shows that the key has no aggregate there. Loop only.
-    @inlinable
-    public func indexOfAbsence(_ key: AggregateKey) -> LogIndex? {
-        host.loop.checkIsolated()
-        guard case .some(nil) = table.aggregates.use(key) else { return nil }
-        return appliedIndex
-    }
-
-    @usableFromInline var appliedIndex: LogIndex { host.onLoop { $0.appliedIndex } }
-
     /// Loads one aggregate and returns it. Loop only.
     @inlinable
     public func fetch(_ key: AggregateKey) async -> Machine.Aggregate? {

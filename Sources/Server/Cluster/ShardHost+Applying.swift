@@ -80,11 +80,10 @@ extension ShardHost {
     }
 
     private func findMissing(_ batch: DecodedBatch) -> [AggregateKey] {
-        let index = max(takenIndex, snapshots.installedIndex)
         var missing: [AggregateKey] = []
         for place in batch.indices {
             do {
-                try batch[place].command?.findMissing(completeAfter: index, &missing)
+                try batch[place].command?.findMissing(&missing)
             } catch { fail(reading: batch[place].entry, error) }
         }
         return missing

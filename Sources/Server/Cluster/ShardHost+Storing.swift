@@ -22,7 +22,6 @@ extension ShardHost {
         configurationBeingStored = configuration
         let encoded = isNew ? configuration.encoded : nil
         let removed = table.removedKeys
-        takenIndex = appliedIndex
         let (group, index, term, rows) = (group, appliedIndex, appliedTerm, table.takeDirty())
         return TakenChanges(group: group, appliedIndex: index) {
             StateBatch(

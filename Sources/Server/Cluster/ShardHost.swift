@@ -55,8 +55,6 @@ public actor ShardHost: LoopActor {
     var committedIndex: LogIndex
     var appliedIndex: LogIndex
     var appliedTerm: Term
-    /// The last entry whose changes were given to the store; later ones have not left memory.
-    var takenIndex: LogIndex
     /// The last entry that the journal was told to drop; it only rises.
     var compactedIndex: LogIndex
     /// The configuration in the store.
@@ -138,7 +136,6 @@ public actor ShardHost: LoopActor {
         appliedIndex = stored?.index ?? 0
         appliedTerm = stored?.term ?? 0
         committedIndex = appliedIndex
-        takenIndex = appliedIndex
         compactedIndex = log?.compactedUpTo ?? 0
         // Configurations between the log's start and the applied index are in the entries too, and
         // none of those is ever truncated.

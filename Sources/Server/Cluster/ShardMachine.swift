@@ -70,19 +70,14 @@ public struct EntryKeys: Hashable, Sendable {
     public var known: [AggregateKey] = []
     /// The entry creates them, under new random ids: they need no look-up.
     public var created: [AggregateKey] = []
-    /// They had no row when the log was applied through `absentAt`. A replica that has all later
-    /// changes in memory needs no look-up, and finds the same as with one.
-    public var absent: [AggregateKey] = []
-    public var absentAt: LogIndex = 0
 
     public init() {}
 
-    public var all: [AggregateKey] { known + created + absent }
+    public var all: [AggregateKey] { known + created }
 
     mutating func removeAll() {
         known.removeAll(keepingCapacity: true)
         created.removeAll(keepingCapacity: true)
-        absent.removeAll(keepingCapacity: true)
     }
 }
 

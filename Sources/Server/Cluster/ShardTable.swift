@@ -45,10 +45,8 @@ protocol ShardTable: AnyObject, Sendable {
 
 /// A committed entry that waits to be applied to its table.
 protocol DecodedEntry: AnyObject {
-    /// `AggregateTable.findMissing`: those aggregates have to be admitted before it is applied.
-    func findMissing(
-        completeAfter index: LogIndex, _ missing: inout [AggregateKey]
-    ) throws(Primitives.DecodingError)
+    /// Adds its aggregates that are not in memory: they have to be admitted before it is applied.
+    func findMissing(_ missing: inout [AggregateKey]) throws(Primitives.DecodingError)
     func apply() throws(Primitives.DecodingError) -> ApplyVerdict
 }
 
@@ -61,12 +59,10 @@ private final class MachineEntry<Machine: ShardMachine>: DecodedEntry {
         entry = try Machine.entry(of: payload)
     }
 
-    func findMissing(
-        completeAfter index: LogIndex, _ missing: inout [AggregateKey]
-    ) throws(Primitives.DecodingError) {
+    func findMissing(_ missing: inout [AggregateKey]) throws(Primitives.DecodingError) {
         table.keys.removeAll()
         try Machine.addKeys(of: entry, in: table.group, to: &table.keys)
-        table.aggregates.findMissing(table.keys, completeAfter: index, &missing)
+        table.aggregates.findMissing(table.keys, &missing)
     }
 
     func apply() throws(Primitives.DecodingError) -> ApplyVerdict {

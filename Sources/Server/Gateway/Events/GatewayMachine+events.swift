@@ -73,14 +73,6 @@ extension ShardEntry {
 }
 
 extension ShardEvent {
-    /// The idempotency key that it claims or completes.
-    var claim: IdempotencyClaim? {
-        switch self {
-        case .keyClaimed(let key, _), .keyCompleted(let key, _, _): key.claim
-        default: nil
-        }
-    }
-
     /// Whether its entry needs `allChangesTold`.
     var isToldInTwoWays: Bool {
         guard case .payment(_, _, let events) = self else { return false }

@@ -23,11 +23,6 @@ public enum GatewayMachine: ShardMachine {
 
     public static func addKeys(of entry: ShardEntry, in group: GroupID, to keys: inout EntryKeys) {
         keys.known.append(.shard(group))
-        keys.absentAt = entry.keysAbsentAt ?? 0
-        func add(_ claim: IdempotencyClaim) {
-            let key = AggregateKey.idempotency(claim, in: group)
-            if keys.absentAt > 0 { keys.absent.append(key) } else { keys.known.append(key) }
-        }
         for event in entry.events {
             switch event {
             case .payment(let scope, let base, let events):
@@ -44,9 +39,9 @@ public enum GatewayMachine: ShardMachine {
             case .methodCreated(let method):
                 keys.created.append(.method(method.id, in: group))
             case .keyClaimed(let facts, _):
-                add(facts.claim)
+                keys.known.append(.idempotency(facts.claim, in: group))
             case .keyCompleted(let facts, let reference, let payment):
-                add(facts.claim)
+                keys.known.append(.idempotency(facts.claim, in: group))
                 if let payment { keys.known.append(.payment(payment, in: group)) }
                 if case .paymentMethod(let id) = reference {
                     keys.known.append(.method(id, in: group))

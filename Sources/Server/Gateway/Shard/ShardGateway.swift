@@ -342,8 +342,7 @@ package actor ShardGateway: LoopActor {
             kept.append(.changesKept)
         }
         let isLean = host.clusterVersion.supports(.leanPayments)
-        return ShardEntry(
-            stamp: stamp, events: kept, keysAbsentAt: isLean ? replica.keysAbsentAt(events) : nil)
+        return ShardEntry(stamp: stamp, events: kept, keepsBytes: isLean)
     }
 
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {

@@ -26,17 +26,6 @@ extension Replica where Machine == GatewayMachine {
         return record
     }
 
-    /// `ShardEntry.keysAbsentAt` for these facts. Loop only.
-    func keysAbsentAt(_ events: [ShardEvent]) -> LogIndex {
-        var index: LogIndex = 0
-        for event in events {
-            guard let claim = event.claim else { continue }
-            guard let found = indexOfAbsence(.idempotency(claim, in: group)) else { return 0 }
-            index = found
-        }
-        return index
-    }
-
     func allPayments() async -> [Payment] {
         await allAggregates(.payment).compactMap { aggregate in
             if case .payment(let recorded) = aggregate { recorded.payment } else { nil }
