@@ -371,7 +371,7 @@ let server = layer(
                 "AdminWire", "Edge", "Environment", "Gzip", "MerchantAPI", "MerchantConsole",
                 "Primitives",
                 "Telemetry", "Vault", "WebAssets", httpTypes, hummingbirdCore, hummingbirdHTTP2,
-                logging, nio, nioHTTP1, nioHTTP2, nioPosix, nioSSL, lifecycle,
+                logging, nio, nioHTTP1, nioHTTP2, nioPosix, nioSSL, nioTLS, lifecycle,
             ]),
         room("Webhooks", ["Environment", "HTTPClient", "Primitives", "WebWire"]),
         room(

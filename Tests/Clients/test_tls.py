@@ -82,6 +82,25 @@ def test_a_long_result_reaches_the_return_page(demo: Demo, version: str) -> None
     assert status("processor_action", 20_000) == "431 431 "
 
 
+@pytest.mark.parametrize("version", ["1.1", "2"])
+def test_a_head_has_the_length_of_its_get(demo: Demo, version: str) -> None:
+    authority = demo.folder / "authority" / "authority.crt"
+    words = ["curl", "-s", f"--http{version}", "--cacert", authority, demo.node["https"] + "/docs"]
+    page = subprocess.check_output(words, timeout=60)
+    head = subprocess.check_output([*words, "--head"], timeout=60)
+    assert page and b"content-length: %d\r\n" % len(page) in head.lower()
+
+
+def test_bytes_that_are_no_request_are_refused_within_tls(demo: Demo) -> None:
+    address = urlsplit(demo.node["https"])
+    with (
+        socket.create_connection((address.hostname, address.port), timeout=10) as plain,
+        trusting(demo).wrap_socket(plain, server_hostname="localhost") as peer,
+    ):
+        peer.sendall(b"BREW / HTTP/1.1\r\n\r\n")
+        assert peer.recv(4096).startswith(b"HTTP/1.1 400 ")
+
+
 def test_older_versions_and_foreign_names_are_refused(demo: Demo) -> None:
     address = urlsplit(demo.node["https"])
     old = trusting(demo)

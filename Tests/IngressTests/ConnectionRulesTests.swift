@@ -98,23 +98,6 @@ struct ConnectionRulesTests {
         #expect(sent.hasSuffix("\r\n\r\nok"))
     }
 
-    @Test("says that a body is wanted, once, to a client that waits for it")
-    func expectation() throws {
-        let connection = try Connection()
-        let head = "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n"
-        try connection.receive(head + "Expect: 100-Continue\r\n\r\n")
-        #expect(try connection.sent().isEmpty)
-        connection.channel.triggerUserOutboundEvent(BodyWanted(), promise: nil)
-        connection.channel.triggerUserOutboundEvent(BodyWanted(), promise: nil)
-        #expect(try connection.sent() == "HTTP/1.1 100 Continue\r\n\r\n")
-        try connection.receive("ab")
-        try connection.answer()
-        #expect(try connection.sent().hasPrefix("HTTP/1.1 200"))
-        try connection.receive(head + "\r\nab")
-        connection.channel.triggerUserOutboundEvent(BodyWanted(), promise: nil)
-        #expect(try connection.sent().isEmpty)
-    }
-
     @Test("ends where a client was refused before it sent what it was asked to wait with")
     func refusedExpectation() throws {
         let connection = try Connection()

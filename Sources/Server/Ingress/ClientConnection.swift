@@ -13,6 +13,7 @@ package enum ConnectionDrop: String, Sendable {
 
 /// The state that the connections of one listener share, across the threads that read them.
 package final class ListenerConnections: Sendable {
+    let options: IngressOptions
     let proxies: Proxies
     let headTimeout: TimeAmount
     let idleTimeout: TimeAmount
@@ -20,6 +21,7 @@ package final class ListenerConnections: Sendable {
     fileprivate let table: Mutex<ConnectionTable<ChannelPipeline>>
 
     package init(_ options: IngressOptions, onDrop: @escaping @Sendable (ConnectionDrop) -> Void) {
+        self.options = options
         proxies = options.proxies
         headTimeout = TimeAmount(options.headTimeout)
         idleTimeout = TimeAmount(options.idleTimeout)

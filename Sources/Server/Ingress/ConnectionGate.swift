@@ -24,7 +24,7 @@ package final class ConnectionGate: ChannelInboundHandler {
         case closed
     }
 
-    private let connection: ClientConnection
+    let connection: ClientConnection
     private var state: State
     private var deadline: Scheduled<Void>?
     private var streamCount = 0

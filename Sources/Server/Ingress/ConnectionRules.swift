@@ -2,19 +2,12 @@ package import NIOCore
 package import NIOHTTP1
 import Primitives
 
-// The persistence of a connection after a request (RFC 9112, section 9.3), and the interim response
-// that a client may wait for before it sends a body (RFC 9110, section 10.1.1), neither of which
-// the server library provides. The library's own parts have no version of HTTP, so that this
-// handler is directly behind the decoder:
+// The persistence of a connection after a request (RFC 9112, section 9.3), which the server library
+// does not provide, for the listeners that it runs. The library's own parts have no version of
+// HTTP, so that this handler is directly behind the decoder:
 //
 //   request ─▶ its version, `Connection` and `Expect` are remembered, in order
-//   responder wants the body ─▶ 100, if the client waits for it
 //   answer  ─▶ announces whether the connection persists ─▶ closed behind it otherwise
-
-/// A responder's request for the body of the request that is being answered.
-package struct BodyWanted: Sendable {
-    package init() {}
-}
 
 /// Applies the rules of its requests to one connection.
 package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandler {
@@ -91,19 +84,6 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
         openBody = []
     }
 
-    package func triggerUserOutboundEvent(
-        context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?
-    ) {
-        guard event is BodyWanted else {
-            return context.triggerUserOutboundEvent(event, promise: promise)
-        }
-        promise?.succeed()
-        guard exchanges.first?.awaitsContinue == true else { return }
-        exchanges[0].awaitsContinue = false
-        let head = HTTPResponseHead(version: .http1_1, status: .continue)
-        context.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
-    }
-
     package func write(
         context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?
     ) {
@@ -120,7 +100,7 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
             isOver = true
             let written = promise ?? context.eventLoop.makePromise(of: Void.self)
             let channel = context.channel
-            written.futureResult.whenSuccess { Self.close(channel) }
+            written.futureResult.whenSuccess { channel.closeAfterLastAnswer() }
             context.write(data, promise: written)
         }
     }
@@ -141,18 +121,9 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
             $0.lowercased() == "close"
         }
         if isClosed { exchanges[0].persists = false }
-        if !exchanges[0].persists {
-            head.headers.replaceOrAdd(name: "connection", value: "close")
-        } else if version.isOld {
-            head.headers.replaceOrAdd(name: "connection", value: "keep-alive")
+        if let value = version.connectionField(persists: exchanges[0].persists) {
+            head.headers.replaceOrAdd(name: "connection", value: value)
         }
-    }
-
-    /// Ends our side at once, and the rest a moment later: closed at once, the answer could be lost
-    /// while the client is still sending.
-    private static func close(_ channel: any Channel) {
-        channel.close(mode: .output, promise: nil)
-        RequestRefusal.closeSoon(channel)
     }
 }
 
@@ -184,5 +155,26 @@ final class ConnectionRulesInstaller: ChannelInboundHandler, RemovableChannelHan
 
 extension HTTPVersion {
     /// Before 1.1, which brought chunks, expectations and connections that persist by themselves.
-    fileprivate var isOld: Bool { major < 1 || major == 1 && minor < 1 }
+    var isOld: Bool { major < 1 || major == 1 && minor < 1 }
+
+    /// The value of an answer's `Connection`; nil where the version implies it.
+    func connectionField(persists: Bool) -> String? {
+        guard persists else { return "close" }
+        return isOld ? "keep-alive" : nil
+    }
+}
+
+extension Channel {
+    /// Ends our side at once, and the rest a moment later: closed at once, the answer could be lost
+    /// while the client is still sending.
+    func closeAfterLastAnswer() {
+        close(mode: .output, promise: nil)
+        if isActive { closeSoon() }
+    }
+
+    /// Closes a moment after an answer: the rest of the request is not wanted, and the client has
+    /// to have the answer before the end.
+    func closeSoon() {
+        eventLoop.scheduleTask(in: .seconds(2)) { self.close(promise: nil) }
+    }
 }

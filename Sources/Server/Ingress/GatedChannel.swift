@@ -13,10 +13,6 @@ struct GatedChannel<Inner: ServerChildChannel>: ServerChildChannel {
 
     let inner: Inner
     let listener: ListenerConnections
-    /// Only for a responder that neither blocks nor computes for long.
-    let staysOnThread: Bool
-    /// The bound on a head of HTTP/2, where the library's 16 KiB are too few.
-    var headByteCountMax: Int?
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
         let connection = ClientConnection(from: channel.remoteAddress?.ipAddress, to: listener)
@@ -25,23 +21,14 @@ struct GatedChannel<Inner: ServerChildChannel>: ServerChildChannel {
         } catch {
             return channel.eventLoop.makeFailedFuture(error)
         }
-        return inner.setup(channel: channel, logger: logger).flatMapThrowing {
-            [headByteCountMax] value in
-            // The handlers of HTTP come behind it, once TLS has chosen the version.
-            if let headByteCountMax {
-                try channel.pipeline.syncOperations.addHandler(
-                    HeadRoom(byteCountMax: headByteCountMax))
-            }
-            return Value(inner: value, connection: connection)
+        return inner.setup(channel: channel, logger: logger).map {
+            Value(inner: $0, connection: connection)
         }
     }
 
     func handle(value: Value, logger: Logger) async {
-        let thread = staysOnThread ? ConnectionThread(value.channel.eventLoop) : nil
         await ClientConnection.$current.withValue(value.connection) {
-            await withTaskExecutorPreference(thread) {
-                await inner.handle(value: value.inner, logger: logger)
-            }
+            await inner.handle(value: value.inner, logger: logger)
         }
     }
 }

@@ -1,7 +1,6 @@
 import HummingbirdCore
 import HummingbirdHTTP2
 public import Logging
-import MerchantAPI
 import NIOCore
 import Primitives
 public import ServiceLifecycle
@@ -62,48 +61,40 @@ public struct IngressServer: Service {
     public func run() async throws {
         switch role {
         case .merchants(let backend):
-            let configuration = HTTP1Channel.Configuration(
-                additionalChannelHandlers: [
-                    ConnectionRulesInstaller(), HeadRefusalHandler(onRefusal: backend.refused),
-                ],
-                idleTimeout: TimeAmount(options.idleTimeout),
-                httpDecoderConfiguration: decoderConfiguration(
-                    plus: ProcessorReturn.resultByteCountMax))
-            try await run(
-                MerchantResponder(backend: backend, options: options), configuration,
-                staysOnThread: true, room: ProcessorReturn.resultByteCountMax,
-                onDrop: { backend.drops.add(1, $0.rawValue) })
+            let listener = ListenerConnections(options) { backend.drops.add(1, $0.rawValue) }
+            let server = HTTPServerBuilder { [options] responder in
+                GatedChannel(
+                    inner: try MerchantChannel(
+                        backend: backend, options: options, responder: responder),
+                    listener: listener)
+            }
+            try await run(MerchantResponder(backend: backend), by: server)
         case .administration(let backend):
-            try await run(AdminResponder(backend: backend), plainConfiguration)
+            try await run(AdminResponder(backend: backend), by: plainServer)
         case .monitoring(let backend, let token):
             try await run(
                 MonitoringResponder(admin: AdminResponder(backend: backend), token: token),
-                plainConfiguration)
+                by: plainServer)
         case .site(let site):
-            try await run(LocalSiteResponder(site: site), plainConfiguration)
+            try await run(LocalSiteResponder(site: site), by: plainServer)
         }
     }
 
-    private var plainConfiguration: HTTP1Channel.Configuration {
-        HTTP1Channel.Configuration(
+    /// The server library runs both versions of HTTP.
+    private var plainServer: HTTPServerBuilder {
+        let listener = ListenerConnections(options) { _ in }
+        let configuration = HTTP1Channel.Configuration(
             additionalChannelHandlers: [ConnectionRulesInstaller()],
             idleTimeout: TimeAmount(options.idleTimeout),
-            httpDecoderConfiguration: decoderConfiguration(plus: 0))
-    }
-
-    private func run(
-        _ responder: some Responder,
-        _ configuration: HTTP1Channel.Configuration, staysOnThread: Bool = false,
-        room: Int? = nil,
-        onDrop: @escaping @Sendable (ConnectionDrop) -> Void = { _ in }
-    ) async throws {
-        let (address, onListening) = (options.address, onListening)
-        let listener = ListenerConnections(options, onDrop: onDrop)
-        let server = HTTPServerBuilder { [options] responder in
+            httpDecoderConfiguration: HTTP1Channel.Configuration.DecoderConfiguration(
+                maxHeaderFieldSize: options.headerFieldByteCountMax,
+                maxHeaderListSize: options.headerListByteCountMax,
+                maxHeaderFieldCount: options.headerFieldCountMax))
+        return HTTPServerBuilder { [options] responder in
             guard let certificate = options.certificate else {
                 return GatedChannel(
                     inner: HTTP1Channel(responder: responder, configuration: configuration),
-                    listener: listener, staysOnThread: staysOnThread)
+                    listener: listener)
             }
             let http2 = HTTP2ChannelConfiguration(
                 idleTimeout: options.idleTimeout, streamConfiguration: configuration)
@@ -111,12 +102,12 @@ public struct IngressServer: Service {
                 inner: try HTTP2UpgradeChannel(
                     tlsConfiguration: certificate.configuration, configuration: http2,
                     responder: responder),
-                listener: listener, staysOnThread: staysOnThread,
-                // HTTP/2 counts 32 bytes more for each field.
-                headByteCountMax: room.map {
-                    $0 + options.headerListByteCountMax + 32 * options.headerFieldCountMax
-                })
+                listener: listener)
         }
+    }
+
+    private func run(_ responder: some Responder, by server: HTTPServerBuilder) async throws {
+        let (address, onListening) = (options.address, onListening)
         let binding = ServerConfiguration(
             address: .hostname(address.host, port: Int(address.port)),
             availableConnectionsDelegate: .maximum(options.connectionCountMax, logger: quietLogger))
@@ -130,17 +121,6 @@ public struct IngressServer: Service {
         } catch let error as IOError {
             throw IngressError.cannotListen(address, reason: error.shortReason)
         }
-    }
-
-    /// - Parameter room: for a longer path. The library cannot tell paths apart, so the responder
-    ///   has to hold all other heads to the bounds.
-    private func decoderConfiguration(plus room: Int)
-        -> HTTP1Channel.Configuration.DecoderConfiguration
-    {
-        HTTP1Channel.Configuration.DecoderConfiguration(
-            maxHeaderFieldSize: options.headerFieldByteCountMax + room,
-            maxHeaderListSize: options.headerListByteCountMax + room,
-            maxHeaderFieldCount: options.headerFieldCountMax)
     }
 
     /// The server library logs its own steps; the node logs its listeners itself.

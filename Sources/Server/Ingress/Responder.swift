@@ -19,9 +19,6 @@ struct ConnectionContext: Sendable {
     let channel: any Channel
     let connection: ClientConnection
 
-    /// Whether it is one stream of a connection of HTTP/2: the listener is its grandparent.
-    var isStream: Bool { channel.parent?.parent != nil }
-
     init(_ channel: any Channel) {
         guard let connection = ClientConnection.current else {
             preconditionFailure("the server library answers outside the connection's task")
@@ -38,7 +35,6 @@ extension HTTPServerBuilder {
         onListening: @escaping @Sendable (_ port: Int?) -> Void,
         respond: @escaping @Sendable (Request, any Channel) async throws -> Response
     ) async throws {
-        let date = DateHeader()
         let server: any Service = try buildServer(
             configuration: configuration, eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
             logger: logger
@@ -52,7 +48,7 @@ extension HTTPServerBuilder {
             } catch {
                 response = Response(status: .internalServerError)
             }
-            response.headers[.date] = date.now
+            response.headers[.date] = DateHeader.now
             do {
                 try await writer.write(response: response.head, body: response.body)
             } catch is HTTPParserError {
@@ -75,10 +71,10 @@ private struct ListenerEnded: Error, CustomStringConvertible {
 private struct MalformedAfterAnswer: Error {}
 
 /// The value of `Date`, formatted once a second.
-private final class DateHeader: Sendable {
-    private let latest = Mutex<(second: Int, text: String)>((-1, ""))
+enum DateHeader {
+    private static let latest = Mutex<(second: Int, text: String)>((-1, ""))
 
-    var now: String {
+    static var now: String {
         let second: Int = time(nil)
         return latest.withLock { latest in
             if latest.second != second {

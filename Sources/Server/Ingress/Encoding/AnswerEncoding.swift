@@ -1,19 +1,20 @@
 import Gzip
-import HTTPTypes
 import MerchantAPI
 import WebAssets
 
 extension APIResponse {
-    private static let prefer = HTTPField.Name("prefer")!
     /// Bounds the time that one answer takes from the other connections of its thread.
     private static let encodedByteCountMax = 8 << 20
 
     /// As short as the request asks for, and as the API permits.
-    func encoded(for request: HTTPFields) -> APIResponse {
+    ///
+    /// - Parameters:
+    ///   - preferences: The request's `Prefer`.
+    ///   - accepted: Its `Accept-Encoding`.
+    func encoded(preferring preferences: String?, accepting accepted: String?) -> APIResponse {
         guard rest == nil, body.count <= Self.encodedByteCountMax else { return self }
-        let shaped = request[Self.prefer].map { compacted(preferring: $0) } ?? self
-        guard permitsCompression, let accepted = request[.acceptEncoding],
-            WebAsset.allowsGzip(accepted),
+        let shaped = preferences.map { compacted(preferring: $0) } ?? self
+        guard permitsCompression, let accepted, WebAsset.allowsGzip(accepted),
             let packed = GzipWriter.compress(
                 shaped.body, hiding: isJSON ? AnswerText(shaped.body).secrets : []),
             packed.count < shaped.body.count

@@ -1,5 +1,3 @@
-import HTTPTypes
-import HummingbirdCore
 import Synchronization
 
 /// Bounds the files that a node holds in memory: about 250 MB with their copies.
@@ -15,10 +13,4 @@ final class UploadSlots: Sendable {
     }
 
     func release() { freeCount.withLock { $0 += 1 } }
-}
-
-extension Request {
-    var isUpload: Bool {
-        method == .post && (head.path == "/v1/files" || head.path == "/console/api/v1/files")
-    }
 }

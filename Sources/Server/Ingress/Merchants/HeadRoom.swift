@@ -21,7 +21,6 @@ final class HeadRoom: ChannelInboundHandler {
         /// Within the client's SETTINGS, the end of its preface.
         case inSettings
         case dropping(count: Int)
-        /// Also for HTTP/1.
         case passing
     }
 
@@ -56,9 +55,6 @@ final class HeadRoom: ChannelInboundHandler {
     }
 
     private func open(_ context: ChannelHandlerContext) {
-        state = .passing
-        guard (try? context.pipeline.syncOperations.handler(type: NIOHTTP2Handler.self)) != nil
-        else { return }
         state = .beforeSettings
         let bound = HTTP2Setting(parameter: .maxHeaderListSize, value: byteCountMax)
         context.channel.writeAndFlush(

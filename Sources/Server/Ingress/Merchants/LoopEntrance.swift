@@ -4,39 +4,27 @@ package import MerchantAPI
 package import MerchantConsole
 import NIOCore
 
-// A merchant's request changes threads twice:
-//
-//   the connection's thread: read, parse ─▶ the node's loop ─▶ the connection's thread: write
-//
-// The server library would run its task in Swift's pool, between the two in both directions.
-
-/// Runs the task of a connection on the thread that reads and writes it.
-final class ConnectionThread: TaskExecutor {
-    private let eventLoop: any EventLoop
-
-    init(_ eventLoop: any EventLoop) {
-        self.eventLoop = eventLoop
-    }
-
-    func enqueue(_ job: consuming ExecutorJob) {
-        let job = UnownedJob(job)
-        eventLoop.execute { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
-    }
-}
-
 /// The services behind the merchants' listener.
 package enum MerchantDestination: Sendable {
     case member(MerchantService, ConsoleService)
     case edge(EdgeService)
 }
 
-/// Answers in a task of its own on the node's loop. In the connection's task, which prefers
-/// another executor, each await between two actors would pass through the loop's queue.
-actor LoopEntrance: LoopActor {
+/// Answers each request in a task of its own on the node's loop. A request changes threads twice:
+///
+///     the connection's thread: read, parse ─▶ the node's loop ─▶ the connection's thread: write
+actor LoopEntrance: LoopActor, MerchantEntrance {
+    /// The replies of this turn for one thread.
+    private struct Outbox {
+        let thread: any EventLoop
+        var replies: [@Sendable () -> Void]
+    }
+
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
     private let destination: MerchantDestination
+    private var outboxes: [Outbox] = []
 
     init(_ destination: MerchantDestination) {
         switch destination {
@@ -55,27 +43,55 @@ actor LoopEntrance: LoopActor {
 
     // Methods of the actor do the work: an async closure from outside passed through the pool.
 
-    nonisolated func respond(to request: APIRequest) async -> APIResponse {
-        await withUnsafeContinuation { caller in
-            loop.post { self.onLoop { $0.start(request, for: caller) } }
-        }
+    nonisolated func respond(
+        to request: APIRequest, on thread: any EventLoop,
+        reply: @escaping @Sendable (APIResponse) -> Void
+    ) {
+        loop.post { self.onLoop { $0.start(request, thread, reply) } }
     }
 
-    /// The answer to a head whose body must not be read; nil for any other.
-    nonisolated func refusal(ofHead head: APIRequest, isUpload: Bool) async -> APIResponse? {
-        await withUnsafeContinuation { caller in
-            loop.post { self.onLoop { $0.start(head, isUpload: isUpload, for: caller) } }
-        }
-    }
-
-    private func start(_ request: APIRequest, for caller: UnsafeContinuation<APIResponse, Never>) {
-        Task { caller.resume(returning: await self.answer(request)) }
+    nonisolated func check(
+        _ head: APIRequest, isUpload: Bool, on thread: any EventLoop,
+        reply: @escaping @Sendable (APIResponse?) -> Void
+    ) {
+        loop.post { self.onLoop { $0.start(head, isUpload: isUpload, thread, reply) } }
     }
 
     private func start(
-        _ head: APIRequest, isUpload: Bool, for caller: UnsafeContinuation<APIResponse?, Never>
+        _ request: APIRequest, _ thread: any EventLoop,
+        _ reply: @escaping @Sendable (APIResponse) -> Void
     ) {
-        Task { caller.resume(returning: await self.check(head, isUpload: isUpload)) }
+        Task {
+            let answer = await self.answer(request)
+            self.send(to: thread) { reply(answer) }
+        }
+    }
+
+    private func start(
+        _ head: APIRequest, isUpload: Bool, _ thread: any EventLoop,
+        _ reply: @escaping @Sendable (APIResponse?) -> Void
+    ) {
+        Task {
+            let answer = await self.check(head, isUpload: isUpload)
+            self.send(to: thread) { reply(answer) }
+        }
+    }
+
+    /// Keeps a reply until the end of the turn: the answers to one commit then wake a thread once.
+    private func send(to thread: any EventLoop, _ reply: @escaping @Sendable () -> Void) {
+        if outboxes.isEmpty { loop.atEndOfTurn { self.onLoop { $0.flush() } } }
+        if let place = outboxes.firstIndex(where: { $0.thread === thread }) {
+            outboxes[place].replies.append(reply)
+        } else {
+            outboxes.append(Outbox(thread: thread, replies: [reply]))
+        }
+    }
+
+    private func flush() {
+        for outbox in outboxes {
+            outbox.thread.execute { for reply in outbox.replies { reply() } }
+        }
+        outboxes.removeAll(keepingCapacity: true)
     }
 
     private func answer(_ request: APIRequest) async -> APIResponse {
