@@ -208,7 +208,8 @@ let system = layer(
         .target(
             name: "CProcess",
             linkerSettings: [
-                .unsafeFlags(["-Xlinker", "--wrap=free", "-Xlinker", "--wrap=realloc"])
+                .unsafeFlags(
+                    ["malloc", "free", "realloc"].flatMap { ["-Xlinker", "--wrap=\($0)"] })
             ]),
         room("HTTPClient", ["WebWire", nio, nioHTTP1, nioPosix, nioSSL, nioTLS]),
     ])
