@@ -12,6 +12,14 @@ struct BytesTests {
         return value
     }
 
+    @Test("a tag is taken only where it is the next byte")
+    func tags() throws {
+        var reader = ByteReader([UInt8](zeroCount: 1) + [7])
+        let taken = try [7, 0, 0, 7].map { try reader.readTag($0) }
+        #expect(taken == [false, true, false, true])
+        #expect(throws: DecodingError.truncated(offset: 2)) { try reader.readTag(7) }
+    }
+
     @Test("varints have the bytes of LEB128 and come back")
     func varints() throws {
         let pinned: [(UInt64, [UInt8])] = [

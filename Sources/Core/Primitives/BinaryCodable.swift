@@ -25,6 +25,12 @@ extension BinaryCodable {
 }
 
 extension [UInt8] {
+    /// So many zeros. `init(repeating:count:)` and `init(unsafeUninitializedCapacity:)` look up the
+    /// type of their storage at each call, which takes longer than the allocation.
+    public init(zeroCount: Int) {
+        self.init(repeatElement(0, count: zeroCount))
+    }
+
     /// Appends a value's binary form in place.
     @inlinable
     public mutating func append(encoding value: some BinaryCodable) {

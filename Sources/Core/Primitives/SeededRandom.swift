@@ -9,14 +9,13 @@ public protocol RandomSource: Sendable {
 extension RandomSource {
     /// `count` random bytes.
     public func bytes(_ count: Int) -> [UInt8] {
-        [UInt8](unsafeUninitializedCapacity: count) { bytes, filled in
-            var word: UInt64 = 0
-            for place in 0..<count {
-                word = place % 8 == 0 ? next() : word >> 8
-                bytes.initializeElement(at: place, to: UInt8(truncatingIfNeeded: word))
-            }
-            filled = count
+        var bytes = [UInt8](zeroCount: count)
+        var word: UInt64 = 0
+        for place in 0..<count {
+            word = place % 8 == 0 ? next() : word >> 8
+            bytes[place] = UInt8(truncatingIfNeeded: word)
         }
+        return bytes
     }
 }
 

@@ -42,10 +42,11 @@ import Primitives
 func takeBytes(from buffer: OpaquePointer) -> [UInt8] {
     let available = unsafe copenssl_pending(buffer)
     guard available > 0 else { return [] }
-    return unsafe [UInt8](unsafeUninitializedCapacity: available) { part, count in
-        // `part` has the requested room, and `count` is set to the number of written bytes.
-        unsafe BIO_read_ex(buffer, part.baseAddress, available, &count)
-    }
+    var bytes = [UInt8](zeroCount: available)
+    var count = 0
+    unsafe BIO_read_ex(buffer, &bytes, available, &count)
+    bytes.removeLast(available - count)
+    return bytes
 }
 
 /// Memory for a C object could not be had: like Swift, which ends the process then.

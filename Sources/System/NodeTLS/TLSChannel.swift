@@ -153,8 +153,9 @@ import Primitives
         var count = 0
         guard unsafe SSL_peek_ex(ssl, &byte, 1, &count) == 1 else { return end(status: 0) }
         let bound = unsafe Int(SSL_pending(ssl)) + copenssl_pending(incoming)
-        let bytes = unsafe [UInt8](unsafeUninitializedCapacity: bound) { buffer, filled in
-            // `filled` bytes are initialized; a read writes no more than it is given room for.
+        var (bytes, filled) = ([UInt8](zeroCount: bound), 0)
+        unsafe bytes.withUnsafeMutableBufferPointer { buffer in
+            // A read writes no more than it is given room for.
             while filled < bound {
                 var count = 0
                 let status = unsafe SSL_read_ex(
@@ -163,6 +164,7 @@ import Primitives
                 filled += count
             }
         }
+        bytes.removeLast(bound - filled)
         return .received(bytes)
     }
 

@@ -80,10 +80,10 @@ package final class PostQuantumChannel: SecureChannel {
         var writer = ByteWriter(capacity: Self.headerByteCount)
         writer.writeFixed(UInt32(plaintext.count + Seal.byteCount) | (isSpent ? Self.rekeyFlag : 0))
         let header = writer.bytes
+        let record = key.cipher.seal(
+            plaintext, number: key.recordCount, beside: header, behind: header)
         // A rejected record never leaves the process, so that its nonce is still unused.
-        guard
-            outer.send(header + key.cipher.seal(plaintext, number: key.recordCount, beside: header))
-        else { return false }
+        guard outer.send(record) else { return false }
         key.recordCount += 1
         key.byteCount += plaintext.count
         if isSpent {

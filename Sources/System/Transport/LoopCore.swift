@@ -48,7 +48,7 @@ protocol LoopResident: AnyObject {
     private let timer: UnsafeMutablePointer<uv_timer_t>
     private var isOpen = false
     private var ready = Deque<Ready>()
-    private var endOfTurn: [() -> Void] = []
+    private var endOfTurn = Deque<StoredAction>()
     private var timers = TimerQueue()
     /// The deadline of the libuv timer; nil when it is not running.
     private var armedDeadline: MonotonicInstant?
@@ -118,7 +118,7 @@ protocol LoopResident: AnyObject {
     /// Runs `action` in this turn or the next, with nothing else on the stack.
     func soon(_ action: @escaping () -> Void) { ready.append(.action(action)) }
 
-    func atEndOfTurn(_ action: @escaping () -> Void) { endOfTurn.append(action) }
+    func atEndOfTurn(_ action: @escaping () -> Void) { endOfTurn.append(StoredAction(run: action)) }
 
     /// A loop that is stopping schedules nothing: the action never runs.
     func schedule(
@@ -179,13 +179,14 @@ protocol LoopResident: AnyObject {
                 run(next, on: executor)
                 budget -= 1
             }
-            let actions = endOfTurn
-            endOfTurn = []
-            for action in actions {
-                action()
+            // Actions that these add wait for the next round.
+            let count = endOfTurn.count
+            for _ in 0..<count {
+                let action = endOfTurn.removeFirst()
+                action.run()
                 statistics.actionRan()
             }
-            budget -= actions.count
+            budget -= count
         } while budget > 0 && !(ready.isEmpty && endOfTurn.isEmpty)
     }
 

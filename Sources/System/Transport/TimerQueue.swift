@@ -23,7 +23,7 @@ package struct TimerQueue {
     private static let smallestSweep = 64
 
     private var entries = Heap<Entry>()
-    private var actions: [Identifier: () -> Void] = [:]
+    private var actions: [Identifier: StoredAction] = [:]
 
     package init() {}
 
@@ -41,7 +41,7 @@ package struct TimerQueue {
         let identifier = nextIdentifier
         nextIdentifier += 1
         entries.insert(Entry(deadline: deadline, identifier: identifier))
-        actions[identifier] = action
+        actions[identifier] = StoredAction(run: action)
         return identifier
     }
 
@@ -75,7 +75,7 @@ package struct TimerQueue {
         while let first = entries.min, first.deadline <= now, first.identifier < limit {
             entries.removeMin()
             if let action = actions.removeValue(forKey: first.identifier) {
-                return (first.deadline, action)
+                return (first.deadline, action.run)
             }
         }
         return nil

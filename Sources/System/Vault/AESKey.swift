@@ -20,9 +20,16 @@ package final class AESKey: SealingKey {
     }
 
     package func seal(_ payload: [UInt8], number: UInt64, beside: [UInt8]) -> [UInt8] {
+        seal(payload, number: number, beside: beside, behind: [])
+    }
+
+    /// The same behind `prefix`, in one array.
+    package func seal(
+        _ payload: [UInt8], number: UInt64, beside: [UInt8], behind prefix: [UInt8]
+    ) -> [UInt8] {
         sealing.withLock { context in
             context.begin(number)
-            return context.seal(payload, beside: beside)
+            return context.seal(payload, beside: beside, behind: prefix)
         }
     }
 
@@ -40,9 +47,8 @@ package enum GCM {
     package static func encrypt(
         _ plaintext: [UInt8], using key: [UInt8], nonce: [UInt8], authenticating: [UInt8]
     ) -> [UInt8] {
-        nonce
-            + CipherContext(key, nonce: nonce, encrypts: true)
-            .seal(plaintext, beside: authenticating)
+        CipherContext(key, nonce: nonce, encrypts: true)
+            .seal(plaintext, beside: authenticating, behind: nonce)
     }
 
     package static func decrypt(
@@ -92,32 +98,29 @@ package enum GCM {
         precondition(isSet, "OpenSSL refused a nonce")
     }
 
-    /// Returns ciphertext and tag.
-    func seal(_ payload: [UInt8], beside: [UInt8]) -> [UInt8] {
-        let sealed = unsafe [UInt8](unsafeUninitializedCapacity: payload.count + Seal.byteCount) {
-            buffer, count in
-            let output = buffer.baseAddress
-            let isSealed =
-                unsafe update(beside[...], into: nil) && update(payload[...], into: output)
-                && finish() && readTag(into: output?.advanced(by: payload.count))
-            count = isSealed ? payload.count + Seal.byteCount : 0
+    /// Returns prefix, ciphertext and tag.
+    func seal(_ payload: [UInt8], beside: [UInt8], behind prefix: [UInt8]) -> [UInt8] {
+        var sealed = [UInt8](zeroCount: prefix.count + payload.count + Seal.byteCount)
+        let isSealed = unsafe sealed.withUnsafeMutableBufferPointer { buffer in
+            let output = unsafe buffer.baseAddress?.advanced(by: prefix.count)
+            _ = unsafe buffer.update(fromContentsOf: prefix)
+            return unsafe update(beside, beside.count, into: nil)
+                && update(payload, payload.count, into: output) && finish()
+                && readTag(into: output?.advanced(by: payload.count))
         }
         // Independent of input: payloads are far below 2³¹ bytes.
-        precondition(!sealed.isEmpty, "OpenSSL refused to encrypt \(payload.count) bytes")
+        precondition(isSealed, "OpenSSL refused to encrypt \(payload.count) bytes")
         return sealed
     }
 
     func open(_ sealed: ArraySlice<UInt8>, beside: [UInt8]) -> [UInt8]? {
-        guard sealed.count >= Seal.byteCount else { return nil }
-        let ciphertext = sealed.dropLast(Seal.byteCount)
-        var isOpen = false
-        var payload = unsafe [UInt8](unsafeUninitializedCapacity: ciphertext.count) {
-            buffer, count in
-            isOpen =
-                unsafe update(beside[...], into: nil)
-                && update(ciphertext, into: buffer.baseAddress)
-                && setTag(sealed.suffix(Seal.byteCount)) && finish()
-            count = ciphertext.count
+        let count = sealed.count - Seal.byteCount
+        guard count >= 0 else { return nil }
+        var payload = [UInt8](zeroCount: count)
+        let isOpen = unsafe sealed.withUnsafeBufferPointer { input in
+            unsafe update(beside, beside.count, into: nil)
+                && update(input.baseAddress, count, into: &payload)
+                && setTag(input.baseAddress?.advanced(by: count)) && finish()
         }
         // Unauthenticated plaintext must not be returned.
         guard isOpen else {
@@ -127,13 +130,13 @@ package enum GCM {
         return payload
     }
 
-    /// - Parameter output: nil for additional data.
-    func update(_ input: ArraySlice<UInt8>, into output: UnsafeMutablePointer<UInt8>?) -> Bool {
-        guard !input.isEmpty else { return true }
-        var count: Int32 = 0
-        return unsafe input.withUnsafeBufferPointer {
-            unsafe EVP_CipherUpdate(context, output, &count, $0.baseAddress, Int32($0.count)) == 1
-        }
+    /// - Parameter output: nil for additional data; else it has room for `count` bytes.
+    func update(
+        _ input: UnsafePointer<UInt8>?, _ count: Int, into output: UnsafeMutablePointer<UInt8>?
+    ) -> Bool {
+        var written: Int32 = 0
+        return unsafe count == 0
+            || EVP_CipherUpdate(context, output, &written, input, Int32(count)) == 1
     }
 
     /// False when the data does not authenticate.
@@ -148,12 +151,10 @@ package enum GCM {
             context, EVP_CTRL_AEAD_GET_TAG, Int32(Seal.byteCount), output) == 1
     }
 
-    func setTag(_ tag: ArraySlice<UInt8>) -> Bool {
+    func setTag(_ tag: UnsafePointer<UInt8>?) -> Bool {
         // OpenSSL only reads it.
-        unsafe tag.withUnsafeBytes {
-            unsafe EVP_CIPHER_CTX_ctrl(
-                context, EVP_CTRL_AEAD_SET_TAG, Int32($0.count),
-                UnsafeMutableRawPointer(mutating: $0.baseAddress)) == 1
-        }
+        unsafe EVP_CIPHER_CTX_ctrl(
+            context, EVP_CTRL_AEAD_SET_TAG, Int32(Seal.byteCount),
+            UnsafeMutableRawPointer(mutating: tag)) == 1
     }
 }

@@ -32,12 +32,15 @@ struct CardKey: Sendable {
     private let wrappingKey: LockedKey
     private let derivationKey: LockedKey
     let keyID: [UInt8]
+    /// The version of the form, and the key's id.
+    private let header: [UInt8]
     private let random: any RandomSource
 
     init(_ dataKey: LockedKey, random: any RandomSource) {
         wrappingKey = LockedKey(dataKey.derive("wrap"))
         derivationKey = LockedKey(dataKey.derive("data key"))
         keyID = Array(dataKey.derive("key id").array.prefix(SealedLayout.keyIDByteCount))
+        header = [SealedLayout.version] + keyID
         self.random = random
     }
 
@@ -48,7 +51,6 @@ struct CardKey: Sendable {
         guard byteCount <= SealedBytes.plaintextByteCountMax else {
             throw .tooLarge(byteCount: byteCount)
         }
-        let header = [SealedLayout.version] + keyID
         var ownKey = ownKey(for: plaintext, context)
         defer { wipe(&ownKey) }
         var outer = wrappingKey.copy()
@@ -62,7 +64,11 @@ struct CardKey: Sendable {
                 nonce: random.bytes(SealedLayout.nonceByteCount),
                 authenticating: Self.authenticated(.content, header, context))
         }
-        return SealedBytes(bytes: header + wrapped + content)
+        var sealed = ByteWriter(capacity: header.count + wrapped.count + content.count)
+        sealed.writeRaw(header)
+        sealed.writeRaw(wrapped)
+        sealed.writeRaw(content)
+        return SealedBytes(bytes: sealed.bytes)
     }
 
     func open(
