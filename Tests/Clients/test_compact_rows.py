@@ -1,4 +1,4 @@
-"""A node's state before cluster version 13, during its move to compact rows, and behind it."""
+"""A node's state before cluster version 13, during its moves to bundles, and behind them."""
 
 import sqlite3
 from concurrent.futures import ThreadPoolExecutor
@@ -14,11 +14,11 @@ pytestmark = pytest.mark.long
 
 COUNT = 300
 SALE = {"amount": 1000, "currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
-# SQLite fills about nine tenths of its pages, so this is 1,000 bytes of the file.
-BYTES_MAX = 890
+# SQLite fills most of these pages, so this is about 700 bytes of the file.
+BYTES_MAX = 675
 
 
-def test_rows_move_across_a_kill_and_a_payment_takes_under_a_kilobyte(tmp_path: Path) -> None:
+def test_rows_move_across_a_kill_and_a_payment_takes_700_bytes(tmp_path: Path) -> None:
     cluster = OperatedCluster(tmp_path, "eu-1@eu", replicas=1)
     cluster.version_min = 1
     edit(cluster.file("eu-1"), "\ncluster:\n", "\ncluster:\n  upgrade: manual\n")
@@ -57,10 +57,15 @@ def test_rows_move_across_a_kill_and_a_payment_takes_under_a_kilobyte(tmp_path: 
         wide = stored_bytes()
         assert ask(schema) == 3
         eventually(lambda: must("cluster", "version", "--raise", *cluster.asked("eu-1")))
-        eventually(lambda: ask(schema) == 4)
+        eventually(lambda: ask(schema) >= 4)
         restart()
         assert pay("old", 50) == old[:50]
         eventually(lambda: ask("SELECT count(*) FROM aggregate") == 0)
+        eventually(lambda: ask(schema) == 5)
+        restart()
+        assert pay("old", 50) == old[:50]
+        # A key begins with its shard and its kind.
+        eventually(lambda: ask("SELECT count(*) FROM item WHERE substr(key, 2, 1) = x'01'") == 0)
         moved = stored_bytes()
         assert moved < 0.6 * wide
 

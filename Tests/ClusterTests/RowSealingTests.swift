@@ -77,14 +77,17 @@ struct RowSealingTests {
         #expect(Set(rows.map { Array($0.payload[..<8]) }) == [[7, 0, 0, 0, 0, 0, 0, 0]])
     }
 
-    @Test("a repacked row is shorter and opens as before, and a damaged one stays as it is")
-    func repacked() {
+    @Test(
+        "a repacked row is shorter and opens as before, and a damaged one stays as it is",
+        arguments: [RowPacking.first, .second])
+    func repacked(form: RowPacking) {
         var sealing = RowSealing(Self.group, OpenSealer(), life: 7)
         let row = AggregateRow(
             key: Self.row("a").key, owner: "acct_owner", created: 5, version: 1, isOpen: false,
             payload: Array("acct_owner".utf8))
         let stored = [Self.row("not sealed")] + sealing.seal(ofRows: 1)([row])
         sealing.packedKinds = [row.key.kind]
+        sealing.packing = form
         let packed = sealing.repack(ofRows: 2)(stored)
         #expect(packed[0] == stored[0])
         #expect(packed[1].payload.count == stored[1].payload.count - 8)

@@ -2,7 +2,7 @@ import Primitives
 import StateStore
 import Testing
 
-@Suite("Compact rows, and the move to them")
+@Suite("Compact and bundled rows, and the moves to them")
 struct LayoutTests {
     private static let groups = [GroupID(0), GroupID(64), GroupID(.max)]
     private static let kinds = [payment, idempotencyKey, AggregateKind(rawValue: 255)]
@@ -21,7 +21,9 @@ struct LayoutTests {
     private mutating func anyRow(_ group: GroupID) -> AggregateRow {
         var head = ByteWriter()
         head.writeFixed(pick([1, UInt64.max]))
-        head.writeFixed(pick([0, 70_000, UInt64.max]) | pick([0, RowPacking.mark]))
+        head.writeFixed(
+            pick([0, 70_000, UInt64.max])
+                | pick([0, RowPacking.first.mark, RowPacking.second.mark]))
         let rest = [UInt8](repeating: pick([0, 7]), count: pick([0, 3, 40, 960, 1_500]))
         return row(
             anyID(), kind: pick(Self.kinds), group: group, owner: pick(Self.owners),
@@ -60,12 +62,12 @@ struct LayoutTests {
         }
     }
 
-    @Test("A store that is killed behind each step of its move answers as a wide one does")
+    @Test("A store that is killed behind each step of its moves answers as a wide one does")
     mutating func move() throws {
         let (folder, model) = (TemporaryFolder(), try StateStore.openInMemory())
         var store = try StateStore.open(path: "\(folder.path)/0")
         var (next, layouts): (GroupID?, [RowLayout]) = (nil, [])
-        for step in 0..<10 {
+        for step in 0..<17 {
             for group in Self.groups {
                 store.setListing(of: group) { kind, _ in kind != idempotencyKey }
                 let rows = (0..<(step == 0 ? 800 : 40)).map { _ in anyRow(group) }
@@ -78,17 +80,19 @@ struct LayoutTests {
                 }
             }
             if step == 1 { try store.beginMoving() }
-            next = try store.moveRows(of: next) { $0 }
+            if step == 10 { try store.beginBundling(Set(Self.kinds)) }
+            for _ in 0...step / 10 { next = try store.moveRows(of: next) { $0 } }
             try expectSame(store, model)
+            layouts.append(store.layout)
             for end in ["", "-wal"] {
                 folder.write("\(step + 1)\(end)", folder.read("\(step)\(end)"))
             }
             try store.close()
             store = try StateStore.open(path: "\(folder.path)/\(step + 1)")
-            layouts.append(store.layout)
         }
         #expect(layouts.prefix(5) == [.wide, .moving, .moving, .moving, .moving])
-        #expect(layouts.suffix(2) == [.compact, .compact])
+        #expect(layouts[8...10] == [.compact, .compact, .bundling(Self.kinds)])
+        #expect(layouts.last == .bundled(Self.kinds))
         #expect(try store.integrityCheck() == [])
         try store.close()
     }
@@ -108,17 +112,28 @@ struct LayoutTests {
             return true
         }
         #expect(store.layout == .compact && exported == [row("a")])
-        for one in [tool, store] {
+        let later = try StateStore.openReadOnly(path: folder.state)
+        _ = try store.export(GroupID(0), countMax: 1, byteCountMax: 1) {
+            try? store.beginBundling([payment])
+            _ = try? store.moveRows(of: GroupID(0)) { $0 }
+            exported += $1
+            return true
+        }
+        #expect(store.layout == .bundled([payment]) && exported == [row("a"), row("a")])
+        for one in [tool, later, store] {
             #expect(try one.load([key("a")]) == [row("a")])
             try one.close()
         }
     }
 
-    @Test("A snapshot replaces the rows of both layouts, and their room is used again")
-    func generations() throws {
+    @Test(
+        "A snapshot replaces the rows of both layouts, and their room is used again",
+        arguments: [false, true])
+    func generations(isBundled: Bool) throws {
         let store = try StateStore.openInMemory()
-        try store.write([batch(1, [row("wide")])])
-        try store.beginMoving()
+        if isBundled { try store.beginMoving() }
+        try store.write([batch(1, [row("old")])])
+        if isBundled { try store.beginBundling([payment]) } else { try store.beginMoving() }
         try store.limitPageCount(50)
         for index in 2..<20 as Range<LogIndex> {
             let rows = [row("\(index)", payload: [UInt8](repeating: 1, count: 40_000))]

@@ -31,3 +31,8 @@ func batch(
 func applied(_ index: LogIndex, term: Term = 1, group: GroupID = GroupID(0)) -> AppliedState {
     AppliedState(group: group, index: index, term: term)
 }
+
+func bytes(hexadecimal text: String) -> [UInt8] {
+    let digits = text.compactMap(\.hexDigitValue)
+    return (0..<digits.count / 2).map { UInt8(digits[2 * $0] << 4 | digits[2 * $0 + 1]) }
+}

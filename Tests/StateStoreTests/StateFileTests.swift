@@ -118,7 +118,7 @@ struct StateFileTests {
         try store.overwriteSchemaVersion(1_000)
         try store.close()
         let before = folder.read("state.sqlite")
-        let refusal = StateStoreError.newerSchema(found: 1_000, supported: 4)
+        let refusal = StateStoreError.newerSchema(found: 1_000, supported: 5)
         #expect(throws: refusal) { try StateStore.open(path: folder.state) }
         #expect(throws: refusal) { try StateStore.openReadOnly(path: folder.state) }
         #expect(folder.read("state.sqlite") == before)

@@ -153,10 +153,11 @@ extension ShardHost {
 /// sealed, and caches some keys.
 ///
 /// A stored payload is `life u64 ‖ number u64 ‖ sealed`, little-endian; the columns are beside it.
-/// The number has `RowPacking.mark` where the payload was packed first.
+/// The number has the `RowPacking.mark` of its form where the payload was packed first.
 package struct RowSealing: Sendable {
     /// Empty until every node reads packed rows.
     package var packedKinds: Set<AggregateKind> = []
+    package var packing = RowPacking.first
     private let group: GroupID
     private let sealer: any Sealer
     private let life: UInt64
@@ -187,12 +188,25 @@ package struct RowSealing: Sendable {
         }
         let (first, key) = (nextNumber, sealingKey!.key)
         nextNumber += UInt64(count)
-        return { [packedKinds] rows in
+        return { [packedKinds = Array(packedKinds), packing] rows in
             precondition(rows.count <= count, "\(rows.count) rows instead of \(count)")
-            return rows.indices.map { place in
-                let mark = packedKinds.contains(rows[place].key.kind) ? RowPacking.mark : 0
-                return rows[place].sealed(key, life: life, number: (first + UInt64(place)) | mark)
+            var packer = RowPacker(packing)
+            var (columns, packed, sealed): ([UInt8], [UInt8], [AggregateRow]) = ([], [], [])
+            sealed.reserveCapacity(rows.count)
+            for row in rows {
+                let isPacked = packedKinds.contains(row.key.kind)
+                let number = (first + UInt64(sealed.count)) | (isPacked ? packing.mark : 0)
+                row.writeColumns(to: &columns)
+                if isPacked { packer.pack(row.payload, beside: columns, into: &packed) }
+                let rest = key.seal(
+                    isPacked ? packed : row.payload, number: number, beside: columns)
+                var payload = ByteWriter(capacity: Self.headerByteCount + rest.count)
+                payload.writeFixed(life)
+                payload.writeFixed(number)
+                payload.writeRaw(rest)
+                sealed.append(row.with(payload: payload.takeBytes()))
             }
+            return sealed
         }
     }
 
@@ -230,34 +244,33 @@ package struct RowSealing: Sendable {
         var payload = sealer.open(
             row.payload.dropFirst(Self.headerByteCount), number: number, beside: columns,
             for: .rows(group, life: life), cached: &keys[life])
-        if number & RowPacking.mark != 0 {
-            payload = payload.flatMap { RowPacking.unpack($0, beside: columns) }
+        if let form = RowPacking(marked: number) {
+            payload = payload.flatMap { form.unpack($0, beside: columns) }
         }
         return payload.map { (row.with(payload: $0), keys[life]!.version) }
     }
 }
 
 extension AggregateRow {
-    fileprivate func sealed(
-        _ key: any SealingKey, life: UInt64, number: UInt64
-    ) -> AggregateRow {
-        let columns = columns
-        let payload =
-            number & RowPacking.mark == 0 ? payload : RowPacking.pack(payload, beside: columns)
-        var writer = ByteWriter(capacity: payload.count + 32)
-        writer.writeFixed(life)
-        writer.writeFixed(number)
-        writer.writeRaw(key.seal(payload, number: number, beside: columns))
-        return with(payload: writer.takeBytes())
-    }
-
     /// The plain columns beside the payload, as bytes: checksums and seals cover them.
     var columns: [UInt8] {
-        var writer = ByteWriter(capacity: 96)
-        writer.fields(key.kind.rawValue)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(96)
+        writeColumns(to: &bytes)
+        return bytes
+    }
+
+    /// Leaves the same in a buffer that is used again.
+    func writeColumns(to bytes: inout [UInt8]) {
+        bytes.removeAll(keepingCapacity: true)
+        var writer = ByteWriter(continuing: consume bytes)
+        writer.write(key.kind.rawValue)
         key.name.encode(to: &writer)
-        writer.fields(owner, created, version, isOpen)
-        return writer.takeBytes()
+        writer.write(owner)
+        writer.writeSigned(created)
+        writer.writeVarint(version)
+        writer.write(isOpen)
+        bytes = writer.takeBytes()
     }
 
     fileprivate func with(payload: [UInt8]) -> AggregateRow {

@@ -48,7 +48,7 @@ extension ShardHost {
         defer { isApplying = false }
         while appliedIndex < committedIndex, mayApply {
             guard let batch = nextBatch() else { return }
-            let missing = findMissing(batch)
+            let missing = admitAbsent(findMissing(batch))
             guard missing.isEmpty else {
                 fetchedBatch = batch
                 return fetch(missing)

@@ -16,7 +16,7 @@ struct GatheredLoads {
 extension ShardHost {
     /// Loads aggregates into memory, unless they are there.
     func load(_ keys: [AggregateKey]) async {
-        guard keys.count(where: { !table.keep($0) }) > 0 else { return }
+        guard !admitAbsent(keys.filter { !table.keep($0) }).isEmpty else { return }
         await loop.suspend { waiter in
             loads.keys += keys
             loads.waiters.append(waiter)
@@ -24,6 +24,14 @@ extension ShardHost {
             loads.isRunning = true
             Task { await runLoads() }
         }
+    }
+
+    /// Admits the unknown keys that the store lacks for certain, and returns the others.
+    func admitAbsent(_ keys: [AggregateKey]) -> [AggregateKey] {
+        guard !keys.isEmpty, !snapshots.isInstalling else { return keys }
+        let absent = keys.filter(store.lacks)
+        _ = table.admit([], for: absent)
+        return absent.count == keys.count ? [] : keys.filter { !table.knows($0) }
     }
 
     private func runLoads() async {

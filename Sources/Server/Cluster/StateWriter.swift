@@ -28,7 +28,7 @@ protocol WrittenBack: Sendable {
     func stateIsDurable(through index: LogIndex)
     var clusterVersion: ClusterVersion { get }
     /// Packs the rows that it seals from now on.
-    func beginPacking()
+    func beginPacking(as form: RowPacking)
     /// `RowSealing.repack` for a page; nil while the shard seals nothing.
     func repack() -> (@Sendable ([AggregateRow]) -> [AggregateRow])?
 }
@@ -69,10 +69,11 @@ extension ShardHost: WrittenBack {
         onLoop { $0.compactLog(through: index) }
     }
 
-    nonisolated func beginPacking() {
+    nonisolated func beginPacking(as form: RowPacking) {
         onLoop { host in
             let kinds = host.table.rowRules.packedKinds
             host.table.sealing?.packedKinds = kinds
+            host.table.sealing?.packing = form
         }
     }
 
@@ -126,7 +127,9 @@ public actor StateWriter: LoopActor {
     private var expiring: Set<Int> = []
     /// Indexes of those whose removal of expired rows goes on in the next turn.
     private var removing: Set<Int> = []
-    /// The group whose wide rows move next.
+    /// Of all shards.
+    private var bundledKinds: Set<AggregateKind> = []
+    /// The group whose old rows move next.
     private var moving: GroupID?
     /// The result of the last checkpoint, and the store's transactions up to it.
     private var synced: (covered: [GroupID: LogIndex], transactions: UInt64)?
@@ -164,8 +167,11 @@ public actor StateWriter: LoopActor {
         if !hasRoom { shard.storeHasRoom(false) }
         writtenIndexes[shard.group] = written
         expiring.insert(place)
-        store.setListing(of: shard.group, shard.onLoop { $0.table.rowRules }.isListed)
-        if store.layout != .wide { shard.beginPacking() }
+        let rules = shard.onLoop { $0.table.rowRules }
+        store.setListing(of: shard.group, rules.isListed)
+        store.filterKeys(of: rules.filteredKinds)
+        bundledKinds.formUnion(rules.bundledKinds)
+        if let form = store.layout.packing { shard.beginPacking(as: form) }
         shard.observeChanges { [weak self] in self?.onLoop { $0.noteChange(place) } }
     }
 
@@ -196,7 +202,9 @@ public actor StateWriter: LoopActor {
     }
 
     private func scheduleTick() {
-        let hasChores = store.mayHaveStaleRows || !removing.isEmpty || store.layout == .moving
+        let hasChores =
+            store.mayHaveStaleRows || !removing.isEmpty || store.layout.isMoving
+            || isBundlingDue || store.hasKeysToScan
         isResting = hasRoom && changed.isEmpty && !hasChores
         let pause =
             if isResting {
@@ -214,16 +222,13 @@ public actor StateWriter: LoopActor {
     }
 
     private func turn() async {
-        if !isStopped, store.layout == .wide,
-            shards.first?.clusterVersion.supports(.compactRows) == true
-        {
-            await beginMoving()
-        }
+        if !isStopped { await beginMoving() }
         // `stop` writes the rest; there must never be two writes at once.
         guard !isStopped, !isWriting else { return }
         if isWriteDue { await write() }
         if store.mayHaveStaleRows { await removeStaleRows() }
         await moveRows()
+        if !isStopped, store.hasKeysToScan { await scanKeys() }
         // `stop` makes the last checkpoint, and the store is closed behind it.
         guard !isStopped else { return }
         if loop.now - lastCheckpoint >= options.checkpointInterval {
@@ -309,19 +314,42 @@ public actor StateWriter: LoopActor {
         return nil
     }
 
-    private func beginMoving() async {
-        _ = await attempt { store throws(StateStoreError) in try store.beginMoving() }
-        guard store.layout != .wide else { return }
-        for shard in shards { shard.beginPacking() }
+    private var isBundlingDue: Bool {
+        store.layout == .compact && !bundledKinds.isEmpty
+            && shards.first?.clusterVersion.supports(.leanPayments) == true
     }
 
-    /// Pages of wide rows that one turn moves: up to 10,000 rows a second.
+    /// Takes the store to its next layout, once every node reads that.
+    private func beginMoving() async {
+        if store.layout == .wide, shards.first?.clusterVersion.supports(.compactRows) == true {
+            _ = await attempt { store throws(StateStoreError) in try store.beginMoving() }
+        } else if isBundlingDue {
+            _ = await attempt { [bundledKinds] store throws(StateStoreError) in
+                try store.beginBundling(bundledKinds)
+            }
+        } else {
+            return
+        }
+        guard let form = store.layout.packing else { return }
+        for shard in shards { shard.beginPacking(as: form) }
+    }
+
+    /// Keys that one turn reads for the store's filter: 20,000 a second, in some ten milliseconds.
+    private static let scannedCountMax = 4_000
+
+    private func scanKeys() async {
+        _ = await attempt { store throws(StateStoreError) in
+            try store.scanKeys(limit: Self.scannedCountMax)
+        }
+    }
+
+    /// Pages of old rows that one turn moves: up to 10,000 rows a second.
     private static let movedPageCountMax = 4
 
     /// Changes go first, but one page moves in every turn.
     private func moveRows() async {
         for _ in 0..<Self.movedPageCountMax {
-            guard store.layout == .moving, hasRoom, !isStopped else { return }
+            guard store.layout.isMoving, hasRoom, !isStopped else { return }
             let group = moving
             let repack = shards.first { $0.group == group }?.repack()
             let next: GroupID?? = await attempt { store throws(StateStoreError) -> GroupID? in

@@ -53,9 +53,9 @@ package actor NodeMetrics: NodePart {
             work.transactions)
         found.report(
             "sunny_state_compact", "1 once all rows are compact rows.",
-            node.store.layout == .compact)
+            ![.wide, .moving].contains(node.store.layout))
         found.report(
-            "sunny_state_rows_moved_total", "Rows converted to compact rows.",
+            "sunny_state_rows_moved_total", "Rows converted to a newer layout.",
             node.store.counts.rowsMoved)
     }
 

@@ -5,6 +5,8 @@ import Primitives
 struct BatchWriter {
     let database: Database
     let table: any RowTable
+    /// Gets all rows before they are written.
+    let note: (SortedRows) -> Void
 
     func write(_ batch: StateBatch, in slot: Slot, _ counts: inout StatementCounts) throws {
         try writeApplied(batch.applied, slot, &counts)
@@ -17,16 +19,15 @@ struct BatchWriter {
         }
         counts.rowsChanged += UInt64(try table.remove(batch.removed, in: slot))
         counts.statements += UInt64(batch.removed.count)
-        // In the order of the table, pages fill instead of splitting: a third less time.
-        let keys = batch.rows.map(\.key)
-        let order = keys.indices.sorted { keys[$0].precedes(keys[$1]) }
-        try write(order.map { batch.rows[$0] }, in: slot, &counts)
+        try write(batch.rows, in: slot, &counts)
     }
 
     func write(_ rows: [AggregateRow], in slot: Slot, _ counts: inout StatementCounts) throws {
         precondition(
             rows.allSatisfy { $0.key.group == slot.group }, "a foreign row for \(slot.group)")
-        counts.statements += UInt64(try rows.count + table.write(rows, in: slot))
+        let sorted = SortedRows(rows)
+        note(sorted)
+        counts.statements += UInt64(try rows.count + table.write(sorted, in: slot))
         counts.rowsChanged += UInt64(rows.count)
     }
 

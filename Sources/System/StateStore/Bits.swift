@@ -1,30 +1,29 @@
-/// Appends groups of bits to bytes, the highest bit first.
+/// Writes groups of bits, the highest bit first, into room that has eight bytes to spare.
 struct BitWriter {
-    private var bytes: [UInt8]
+    private let room: UnsafeMutableRawBufferPointer
+    private var count = 0
     private var pending: UInt64 = 0
     private var pendingCount: UInt64 = 0
 
-    init(behind start: [UInt8] = [], capacity: Int) {
-        bytes = []
-        bytes.reserveCapacity(start.count + capacity)
-        bytes += start
-    }
+    init(_ room: UnsafeMutableRawBufferPointer) { self.room = room }
 
-    /// Appends a value of `count` bits, at most 48.
+    /// Appends a value of 1 to 48 bits.
     @inline(__always)
-    mutating func put(_ value: Int, _ count: Int) {
-        pending = pending &<< UInt64(count) | UInt64(value)
-        pendingCount &+= UInt64(count)
-        while pendingCount >= 8 {
-            pendingCount &-= 8
-            bytes.append(UInt8(truncatingIfNeeded: pending &>> pendingCount))
-        }
+    mutating func put(_ value: Int, _ width: Int) {
+        precondition(count &+ 8 <= room.count)
+        pending = pending &<< UInt64(truncatingIfNeeded: width) | UInt64(truncatingIfNeeded: value)
+        pendingCount &+= UInt64(truncatingIfNeeded: width)
+        room.baseAddress.unsafelyUnwrapped.storeBytes(
+            of: (pending &<< (64 &- pendingCount)).bigEndian, toByteOffset: count, as: UInt64.self)
+        count &+= Int(truncatingIfNeeded: pendingCount &>> 3)
+        pendingCount &= 7
     }
 
-    consuming func finish(fillingWithOnes: Bool) -> [UInt8] {
-        let count = (8 - Int(pendingCount)) % 8
-        put(fillingWithOnes ? 1 << count - 1 : 0, count)
-        return bytes
+    /// - Returns: the count of bytes.
+    mutating func finish(fillingWithOnes: Bool) -> Int {
+        let width = 8 - Int(pendingCount)
+        if width < 8 { put(fillingWithOnes ? 1 << width - 1 : 0, width) }
+        return count
     }
 }
 

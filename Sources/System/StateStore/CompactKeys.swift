@@ -29,14 +29,30 @@ struct CompactKeys {
         NameCode.encode(name, behind: start(of: kind))
     }
 
+    /// Leaves the same in a buffer.
+    func write(_ key: AggregateKey, to bytes: inout ByteBuffer) {
+        bytes.resize(to: 0)
+        bytes.append(start)
+        bytes.resize(to: start.count + 1)[start.count] = key.kind.rawValue
+        NameCode.encode(key.name, to: &bytes)
+    }
+
     /// The least bytes behind a key.
     func behind(_ kind: AggregateKind, _ name: AggregateName) -> [UInt8] { bytes(kind, name) + [0] }
 
     func key(_ bytes: [UInt8]) throws -> AggregateKey {
-        guard bytes.count > start.count,
-            let id = String(
-                validating: NameCode.decode(bytes, from: start.count + 1), as: UTF8.self)
-        else { throw SQLRun.damaged }
-        return AggregateKey(group: group, kind: AggregateKind(rawValue: bytes[start.count]), id: id)
+        guard bytes.count > start.count else { throw SQLRun.damaged }
+        let kind = AggregateKind(rawValue: bytes[start.count])
+        return try AggregateKey(group, kind, code: bytes, from: start.count + 1)
+    }
+}
+
+extension AggregateKey {
+    /// - Parameter start: where the `NameCode` of the id begins.
+    init(_ group: GroupID, _ kind: AggregateKind, code: [UInt8], from start: Int) throws {
+        guard let id = String(validating: NameCode.decode(code, from: start), as: UTF8.self) else {
+            throw SQLRun.damaged
+        }
+        self.init(group: group, kind: kind, id: id)
     }
 }

@@ -3,17 +3,14 @@ import Primitives
 
 /// The rows from cluster version 13 on, in the tables `item`, `label` and `large`.
 ///
-/// An item's body is `version ‖ payload`. A packed payload begins with the life and the number of
-/// its seal. Its life is a label, and its body is
+/// An item's body is `version ‖ payload`. The life of a packed payload is one of the `Labels`, and
+/// its body is
 ///
 ///     2 × number, plus 1 if a version follows ‖ version ‖ the rest of the payload
 struct CompactRows: RowTable {
     let database: Database
-    /// Whether a new owner's rows get lines in the index of lists.
-    let isListed: (AggregateRow) -> Bool
+    let rules: LabelRules
 
-    /// The kind of the labels that are lives; owners have the kinds of their rows.
-    private static let lifeKind: Int64 = 256
     /// SQLite gives an item of more than 1,002 bytes an overflow page of its own.
     private static let inlineByteCountMax = 970
     /// Ten pieces fill a page, of which a whole body may leave half empty.
@@ -34,24 +31,21 @@ struct CompactRows: RowTable {
 
     private func row(_ run: borrowing SQLRun, _ key: AggregateKey) throws -> AggregateRow {
         let mark = try run.integer(3)
-        var body = ByteReader(try run.integer(6) == 1 ? run.bytes(5) : loadLarge(run.integer(5)))
-        var payload = ByteWriter(capacity: body.remainingCount + 16)
-        guard var version = try? body.field(UInt64.self),
-            let owner = String(validating: try run.bytes(1), as: UTF8.self)
-        else { throw SQLRun.damaged }
-        if mark > 1 {
-            let head = version
-            payload.writeRaw(try run.bytes(4))
-            payload.writeFixed(head >> 1 | RowPacking.mark)
-            guard let found = head & 1 == 0 ? 0 : try? body.field(UInt64.self) else {
-                throw SQLRun.damaged
-            }
-            version = found
+        let body = try run.integer(6) == 1 ? run.bytes(5) : loadLarge(run.integer(5))
+        guard let owner = String(validating: try run.bytes(1), as: UTF8.self) else {
+            throw SQLRun.damaged
         }
-        payload.writeRaw(try body.readRaw(body.remainingCount))
+        let (version, payload) = try body.withUnsafeBytes { body in
+            var end = 0
+            let head = try body.varint(at: &end)
+            guard mark > 1 else { return (head, Array(body.part(end, body.count))) }
+            let version = head & 1 == 0 ? 0 : try body.varint(at: &end)
+            let rest = body.part(end, body.count)
+            return (version, try Labels.payload(life: run.bytes(4), number: head >> 1, rest: rest))
+        }
         return AggregateRow(
             key: key, owner: owner, created: try run.integer(2), version: version,
-            isOpen: mark & 1 == 1, payload: payload.takeBytes())
+            isOpen: mark & 1 == 1, payload: payload)
     }
 
     private func loadLarge(_ place: Int64) throws -> [UInt8] {
@@ -74,8 +68,17 @@ struct CompactRows: RowTable {
     }
 
     func read(_ page: RowPage, in slot: Slot) throws -> [AggregateRow] {
+        try read(page, from: AggregateKind(rawValue: 0), before: nil, in: slot)
+    }
+
+    /// The same, where "all" are the kinds between two bounds.
+    func read(
+        _ page: RowPage, from first: AggregateKind, before next: AggregateKind?, in slot: Slot
+    ) throws -> [AggregateRow] {
         let keys = CompactKeys(slot)
-        var (sql, start, end) = (Self.pageSQL, keys.start, keys.end)
+        var (sql, start, end) = (
+            Self.pageSQL, keys.start(of: first), next.map(keys.start(of:)) ?? keys.end
+        )
         switch page.range {
         case .all(let last):
             if let last { start = keys.behind(last.kind, last.name) }
@@ -91,7 +94,7 @@ struct CompactRows: RowTable {
     }
 
     func list(_ query: AggregateQuery, in slot: Slot) throws -> [AggregateRow] {
-        guard let owner = try label(Array(query.owner.utf8), Int64(query.kind.rawValue), slot)
+        guard let owner = try Labels(database, slot, rules).find(owner: query.owner, of: query.kind)
         else { return [] }
         let (keys, list) = (CompactKeys(slot), ListStatement(query))
         let run = try SQLRun(database, Self.sql(list, isListed: owner > 0))
@@ -121,105 +124,88 @@ struct CompactRows: RowTable {
 
     func lastSlot() throws -> Slot? { try Slot(database, "SELECT max(slot) FROM label") }
 
-    // MARK: Labels
-
-    /// The number of a label, negative for an owner whose rows are not listed.
-    private func label(_ name: [UInt8], _ kind: Int64, _ slot: Slot) throws -> Int64? {
-        let run = try SQLRun(
-            database, "SELECT number * sign FROM label WHERE slot = ? AND kind = ? AND name = ?")
-        try run.bind(slot.number, at: 1)
-        try run.bind(kind, at: 2)
-        try run.bind(name, at: 3)
-        return try run.next() ? try run.integer(0) : nil
-    }
-
-    private func makeLabel(
-        _ name: [UInt8], _ kind: Int64, _ slot: Slot, sign: @autoclosure () -> Int64
-    ) throws -> Int64 {
-        if let number = try label(name, kind, slot) { return number }
-        let run = try SQLRun(
-            database, "INSERT INTO label (slot, kind, name, sign) VALUES (?, ?, ?, ?)")
-        let sign = sign()
-        try run.bind(slot.number, at: 1)
-        try run.bind(kind, at: 2)
-        try run.bind(name, at: 3)
-        try run.bind(sign, at: 4)
-        try run.execute()
-        return database.lastInsertedRowID * sign
-    }
-
     // MARK: Writing
+
+    private static let insertSQL =
+        "INSERT OR IGNORE INTO item (key, owner, created, mark, body) VALUES (?, ?, ?, ?, ?)"
 
     /// Leaves the index of lists alone, and so changes nothing where owner or time differ. A large
     /// body goes only with the removal of its item.
-    private static let upsertSQL = """
-        INSERT INTO item (key, owner, created, mark, body) VALUES (?, ?, ?, ?, ?)
-        ON CONFLICT (key) DO UPDATE SET mark = excluded.mark, body = excluded.body
-        WHERE owner = excluded.owner AND created = excluded.created AND typeof(body) = 'blob'
+    private static let updateSQL = """
+        UPDATE item SET mark = ?4, body = ?5
+        WHERE key = ?1 AND owner = ?2 AND created = ?3 AND typeof(body) = 'blob'
         """
 
-    func write(_ rows: [AggregateRow], in slot: Slot) throws -> Int {
+    func write(_ rows: SortedRows, in slot: Slot) throws -> Int {
         let keys = CompactKeys(slot)
-        let run = try SQLRun(database, Self.upsertSQL)
-        // Neighbours mostly share their labels.
-        var owner: (kind: AggregateKind, name: [UInt8], number: Int64)?
-        var life: (name: ArraySlice<UInt8>, number: Int64)?
-        var replacedCount = 0
-        for row in rows {
-            let kind = row.key.kind
-            if owner?.kind != kind || !owner!.name.elementsEqual(row.owner.utf8) {
-                let name = Array(row.owner.utf8)
-                let number = try makeLabel(
-                    name, Int64(kind.rawValue), slot, sign: isListed(row) ? 1 : -1)
-                owner = (kind, name, number)
-            }
-            let (name, body) = Self.parts(of: row)
-            if let name, name != life?.name {
-                life = (name, try makeLabel(Array(name), Self.lifeKind, slot, sign: 1))
-            }
-            let key = keys.bytes(kind, row.key.name)
-            try run.bind(key, at: 1)
-            try run.bind(owner!.number, at: 2)
-            try run.bind(row.created, at: 3)
-            try run.bind((name == nil ? 0 : 2 * life!.number) + (row.isOpen ? 1 : 0), at: 4)
-            if key.count + body.count <= Self.inlineByteCountMax {
-                try run.bind(body, at: 5)
-            } else {
+        let insert = try SQLRun(database, Self.insertSQL)
+        let update = try SQLRun(database, Self.updateSQL)
+        var labels = Labels(database, slot, rules)
+        var key = ByteBuffer()
+        var body = ByteBuffer()
+        var secondCount = 0
+        try rows.forEach { row in
+            keys.write(row.key, to: &key)
+            let owner = try labels.owner(of: row)
+            let mark = try 2 * Self.writeBody(of: row, to: &body, &labels) + (row.isOpen ? 1 : 0)
+            var large: Int64?
+            if key.count + body.count > Self.inlineByteCountMax {
                 // First, so that the new body takes the room of the old one.
-                replacedCount += try remove([row.key], in: slot)
-                try run.bind(try storeLarge(body), at: 5)
+                secondCount += try remove([row.key], in: slot)
+                large = try storeLarge(body.bytes)
             }
-            guard try run.execute() == 0 else { continue }
-            replacedCount += try remove([row.key], in: slot)
-            try run.execute()
+            let (keyBytes, bodyBytes) = (key.bytes, body.bytes)
+            func isStored(by run: borrowing SQLRun) throws -> Bool {
+                try run.bind(lent: keyBytes, at: 1)
+                try run.bind(owner, at: 2)
+                try run.bind(row.created, at: 3)
+                try run.bind(mark, at: 4)
+                if let large {
+                    try run.bind(large, at: 5)
+                } else {
+                    try run.bind(lent: bodyBytes, at: 5)
+                }
+                return try run.execute() > 0
+            }
+            if try isStored(by: insert) { return }
+            secondCount += 1
+            if try isStored(by: update) { return }
+            secondCount += try remove([row.key], in: slot)
+            guard try isStored(by: insert) else { throw SQLRun.damaged }
         }
-        return replacedCount
+        return secondCount
     }
 
-    private static func parts(of row: AggregateRow) -> (life: ArraySlice<UInt8>?, body: [UInt8]) {
-        var body = ByteWriter(capacity: row.payload.count + 10)
-        var head = ByteReader(row.payload)
-        guard let life = try? head.readRaw(8), let number = try? head.readFixed(UInt64.self),
-            number >> 48 == RowPacking.mark >> 48
-        else {
-            body.fields(row.version)
-            body.writeRaw(row.payload)
-            return (nil, body.takeBytes())
+    /// - Returns: the label of the seal's life, or 0.
+    private static func writeBody(
+        of row: AggregateRow, to body: inout ByteBuffer, _ labels: inout Labels
+    ) throws -> Int64 {
+        guard row.payload.count <= SQLRun.blobByteCountMax else {
+            throw StateStoreError.outOfRange(operation: "bind a payload")
         }
-        body.fields(number << 1 | (row.version == 0 ? 0 : 1))
-        if row.version != 0 { body.fields(row.version) }
-        body.writeRaw(row.payload[16...])
-        return (life, body.takeBytes())
+        body.resize(to: 0)
+        return try row.payload.withUnsafeBytes { payload in
+            guard let (life, number) = try labels.seal(of: payload) else {
+                body.append(varint: row.version)
+                body.append(payload)
+                return 0
+            }
+            body.append(varint: number << 1 | (row.version == 0 ? 0 : 1))
+            if row.version != 0 { body.append(varint: row.version) }
+            body.append(payload.part(Labels.sealByteCount, payload.count))
+            return life
+        }
     }
 
     /// - Returns: 16 times the number of the last piece, plus the count of those before it. The
     ///   sixteenth piece has all the rest.
-    private func storeLarge(_ body: [UInt8]) throws -> Int64 {
+    private func storeLarge(_ body: UnsafeRawBufferPointer) throws -> Int64 {
         let run = try SQLRun(database, "INSERT INTO large (bytes) VALUES (?)")
         let last = min(15, (body.count - 1) / Self.pieceByteCount)
         for piece in 0...last {
-            let rest = body[(piece * Self.pieceByteCount)...]
-            try run.bind(Array(piece == last ? rest : rest.prefix(Self.pieceByteCount)), at: 1)
+            let start = piece * Self.pieceByteCount
+            let end = piece == last ? body.count : start + Self.pieceByteCount
+            try run.bind(lent: body.part(start, end), at: 1)
             try run.execute()
         }
         return database.lastInsertedRowID * 16 + Int64(last)

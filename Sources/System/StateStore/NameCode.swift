@@ -51,19 +51,34 @@ struct NameCode: Sendable {
         byte &- 48 < 10 || byte &- 97 < 6 ? run + 1 : 0
     }
 
-    static func encode(_ name: AggregateName, behind prefix: [UInt8]) -> [UInt8] {
-        var bits = BitWriter(behind: prefix, capacity: 24)
-        let (general, hexadecimal) = (general, hexadecimal)
+    /// By byte, 64 times its code plus the code's length: the general ones, then the hexadecimal.
+    private static let codes: [Int] = [general, hexadecimal].flatMap { code in
+        (1...256).map { (code.starts[$0] >> (width - code.lengths[$0])) << 6 | code.lengths[$0] }
+    }
+
+    /// Appends the code of a name.
+    static func encode(_ name: AggregateName, to key: inout ByteBuffer) {
+        let (start, codes) = (key.count, codes)
         name.withBytes { bytes in
+            let room = key.resize(to: start + width / 8 * bytes.count + 8)
+            var bits = BitWriter(UnsafeMutableRawBufferPointer(rebasing: room[start...]))
             var count = 0
             for byte in bytes {
-                if count < runMin { general.put(byte, &bits) } else { hexadecimal.put(byte, &bits) }
+                let code = codes[(count < runMin ? 0 : 256) + Int(byte)]
+                bits.put(code >> 6, code & 63)
                 count = run(count, after: byte)
             }
+            var end = start + bits.finish(fillingWithOnes: false)
+            while end > start, room[end - 1] == 0 { end -= 1 }
+            key.resize(to: end)
         }
-        var key = bits.finish(fillingWithOnes: false)
-        while key.count > prefix.count, key.last == 0 { key.removeLast() }
-        return key
+    }
+
+    static func encode(_ name: AggregateName, behind prefix: [UInt8]) -> [UInt8] {
+        var key = ByteBuffer()
+        key.append(prefix)
+        encode(name, to: &key)
+        return key.array
     }
 
     static func decode(_ key: [UInt8], from start: Int) -> [UInt8] {
@@ -76,11 +91,6 @@ struct NameCode: Sendable {
             count = run(count, after: byte)
         }
         return name
-    }
-
-    private func put(_ byte: UInt8, _ bits: inout BitWriter) {
-        let symbol = Int(byte) + 1
-        bits.put(starts[symbol] &>> (Self.width - lengths[symbol]), lengths[symbol])
     }
 
     private func take(_ bits: inout BitReader) -> UInt8? {

@@ -74,8 +74,14 @@ struct SQLRun: ~Copyable {
             })
     }
 
+    /// Without a copy: the bytes have an address, and stay as they are while the statement runs.
+    borrowing func bind(lent bytes: UnsafeRawBufferPointer, at parameter: Int32) throws {
+        try check(
+            sqlite3_bind_blob64(handle, parameter, bytes.baseAddress, UInt64(bytes.count), nil))
+    }
+
     /// Far below SQLite's own limit (1,000,000,000), far above any aggregate.
-    private static let blobByteCountMax = 64 * 1024 * 1024
+    static let blobByteCountMax = 64 * 1024 * 1024
 
     /// Steps to the next row.
     ///
@@ -136,12 +142,15 @@ struct SQLRun: ~Copyable {
         return text
     }
 
-    borrowing func bytes(_ column: Int32) throws -> [UInt8] {
+    borrowing func bytes(_ column: Int32) throws -> [UInt8] { Array(try lentBytes(column)) }
+
+    /// Valid until the next step.
+    borrowing func lentBytes(_ column: Int32) throws -> UnsafeRawBufferPointer {
         guard sqlite3_column_type(handle, column) == SQLITE_BLOB else { throw Self.damaged }
         // SQLite gives no address for an empty blob.
-        guard let start = sqlite3_column_blob(handle, column) else { return [] }
-        let count = Int(sqlite3_column_bytes(handle, column))
-        return Array(UnsafeRawBufferPointer(start: start, count: count))
+        let start = sqlite3_column_blob(handle, column)
+        let count = start == nil ? 0 : Int(sqlite3_column_bytes(handle, column))
+        return UnsafeRawBufferPointer(start: start, count: count)
     }
 
     /// STRICT tables keep types and UTF-8 whole, so a column that is neither has been damaged.

@@ -20,6 +20,8 @@ public final class StateStore: Sendable {
     /// Changed only by the writer, behind its commit.
     let knownLayout: Mutex<RowLayout>
     let listings = Mutex<[GroupID: ListingRule]>([:])
+    /// Nil until kinds are named.
+    let filter = Mutex<KeyFilter?>(nil)
     private let sweeps = Mutex(ExpirySweeps())
     /// The path of a file on the machine's disk that is written here.
     let writtenPath: String?
@@ -166,7 +168,7 @@ public final class StateStore: Sendable {
         let slots = slots.withLock { $0 }
         var (rounds, budget) = (sweeps.withLock { $0 }, limit)
         let ended = try change("sweep expired rows") { database, counts in
-            let table = compactRows(database)
+            let table = compactRows(database, hasSecondForm: false)
             return try expired.map {
                 try rounds.sweep($0, in: slots[$0.group], of: table, budget: &budget, &counts)
             }
@@ -176,7 +178,7 @@ public final class StateStore: Sendable {
     }
 
     func batchWriter(_ database: Database) throws -> BatchWriter {
-        BatchWriter(database: database, table: try table(database, known: layout))
+        BatchWriter(database: database, table: try table(database, known: layout), note: noteKeys)
     }
 
     /// Runs `body` in one write transaction, rolled back if it throws, and counts the kept changes.

@@ -19,6 +19,10 @@ import Primitives
 ///     -- Owners and lives, each stored once. Rows of an owner with the sign -1 are in no list.
 /// large (number, bytes)
 ///     -- Pieces of bodies that would need an overflow page in `item`.
+/// bundle (number, first, is_open, bytes)
+///     -- Replaces `item` for the kinds in `meta`'s 'bundled_kinds' from cluster version 25 on
+///     -- (`BundledRows`): a page of neighbouring rows, or of lines of their lists. `first` is the
+///     -- key of the first one, and `is_open` tells whether any is open.
 /// shard (shard, applied_index, applied_term, slot, installed_index, installed_term,
 ///        installed_context, configuration)
 ///     -- Changed in the same transaction as the rows. `slot` is the active one; rows of other
@@ -99,6 +103,16 @@ package enum StateStoreSchema {
             DELETE FROM large WHERE number BETWEEN old.body / 16 - old.body % 16 AND old.body / 16;
         END;
         """,
+        """
+        CREATE TABLE bundle (
+            number INTEGER PRIMARY KEY,
+            first BLOB NOT NULL,
+            is_open INTEGER NOT NULL,
+            bytes BLOB NOT NULL
+        ) STRICT;
+        CREATE INDEX bundle_by_key ON bundle (first);
+        CREATE INDEX bundle_open ON bundle (first) WHERE is_open;
+        """,
     ]
 
     /// The steps that lead from nothing to an older version, for tests of the steps behind it.
@@ -112,6 +126,8 @@ package enum StateStoreSchema {
     static let versionWithConfigurations: Int64 = 3
     /// From this version on there are compact rows. It waits for the cluster's version.
     static let versionWithCompactRows: Int64 = 4
+    /// From this version on there are bundles. It waits for the cluster's version too.
+    static let versionWithBundles: Int64 = 5
 
     /// The version of the tables in the file; 0 for a file without any.
     ///

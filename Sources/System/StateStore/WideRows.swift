@@ -81,12 +81,12 @@ struct WideRows: RowTable {
 
     // MARK: Writing
 
-    func write(_ rows: [AggregateRow], in slot: Slot) throws -> Int {
+    func write(_ rows: SortedRows, in slot: Slot) throws -> Int {
         let upsert = try SQLRun(database, Self.upsertSQL)
         var replacedCount = 0
-        for row in rows {
+        try rows.forEach { row in
             try Self.bind(row, slot, to: upsert)
-            guard try upsert.execute() == 0 else { continue }
+            guard try upsert.execute() == 0 else { return }
             replacedCount += try remove([row.key], in: slot)
             try upsert.execute()
         }

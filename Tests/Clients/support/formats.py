@@ -16,17 +16,13 @@ from unittest import mock
 import pkcs11
 from pkcs11 import Attribute, GCMParams, KeyType, Mechanism, ObjectClass
 
-from support.state_file import StoredRow, stored_rows, unpack
+from support.state_file import StoredRow, replace_payload, stored_rows, unpack, varint
 from support.wire import crc32c
 
 SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
 METHOD_KIND = 2
 # Shards of merchants have the numbers below.
 SHARD_COUNT_MAX = 1024
-
-
-def varint(value: int) -> bytes:
-    return bytes([value]) if value < 0x80 else bytes([value & 0x7F | 0x80]) + varint(value >> 7)
 
 
 def counted(*parts: str | bytes) -> bytes:
@@ -204,7 +200,7 @@ class Token:
             stored = [one for one in stored_rows(state) if one.slot in slots]
         keys, rows = self.data_keys(), []
         for one in stored:
-            slot, kind, name, owner, created, version, is_open, payload, _ = one
+            slot, kind, name, owner, created, version, is_open, payload, *_ = one
             columns = bytes([kind]) + counted(name, owner) + varint(2 * created) + varint(version)
             row = Row(slot, kind, name, columns + bytes([is_open]), 0, b"", one)
             for number, key in keys.items():
@@ -214,7 +210,7 @@ class Token:
                 except pkcs11.PKCS11Error:
                     continue
             if row.version and payload[15] & 0x80:
-                row.plain = unpack(row.plain, row.columns)
+                row.plain = unpack(row.plain, row.columns, is_second=payload[15] & 0x40 != 0)
             rows.append(row)
         return rows
 
@@ -222,15 +218,7 @@ class Token:
         header = os.urandom(15) + b"\0"
         payload = header + self._row("encrypt", key, row, header, row.plain)
         with closing(sqlite3.connect(data / "state.sqlite")) as state, state:
-            state.execute(
-                "UPDATE aggregate SET payload = ? WHERE (shard, kind, id) = (?, ?, ?)",
-                [payload, row.slot, row.kind, row.id],
-            )
-            if row.stored.key:
-                state.execute(
-                    "UPDATE item SET mark = mark & 1, body = ? WHERE key = ?",
-                    [varint(row.stored.version) + payload, row.stored.key],
-                )
+            replace_payload(state, row.stored, payload)
 
     # Cards
 

@@ -10,7 +10,9 @@ extension GatewayMachine {
         packedKinds: [
             .payment, .method, .idempotency, .mintedIdempotency, .attempt, .due, .feed, .feedPage,
             .transaction, .share, .refundPlace, .customerPayment,
-        ]
+        ],
+        bundledKinds: [.payment, .method, .attempt, .transaction, .share, .customerPayment],
+        filteredKinds: [.idempotency]
     ) { kind, owner in
         switch kind {
         case .idempotency, AggregateKind(RecordKind.alias): false
