@@ -446,9 +446,9 @@ let simulation = layer(
                 "ISO8583", "ISO8583Connector", "Insight", "Keyring", "Lake", "Law", "Lifecycle",
                 "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Paillier",
                 "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
-                "Processors", "Resilience", "Routing", "SQLiteDisk", "Sanctions", "StateStore",
-                "StripeConnector", "Telemetry", "Topology", "Treasury", "Vault", "WebWire", deque,
-                heap,
+                "Processors", "Resilience", "Risk", "Routing", "SQLiteDisk", "Sanctions",
+                "StateStore", "StripeConnector", "Telemetry", "Topology", "Treasury", "Vault",
+                "WebWire", deque, heap,
             ]),
     ])
 
@@ -529,7 +529,7 @@ let commandLine = layer(
                 "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
                 "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Remote", "Settings",
                 "Simulator", "StateStore", "Topology", "Transport", "Vault", argumentParser, deque,
-                heap, histogram, nio, nioPosix, nioSSL, nioTLS,
+                heap, histogram, nio, nioHTTP1, nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),

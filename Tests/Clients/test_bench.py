@@ -86,6 +86,8 @@ def test_a_small_run_gives_ratios_verdicts_and_a_plot(open_path: Path) -> None:
     assert rows["reads.follower"]["reference"]["name"] == "bare echo"
     if shutil.which("etcd"):
         assert rows["peak.nodes_3.connections_4"]["goal"] == {"at_least": 1}
+        to_put = rows["processor.nodes_3.to_put"]
+        assert to_put["reference"]["median"] == rows["processor.etcd"]["figure"]["median"]
         assert rows["peak.nodes_3.connections_4.grpc"]["reference"]["name"] == "etcd, gRPC"
     if list(Path("/usr/lib/postgresql").glob("*/bin/postgres")):
         assert "postgresql" in found["setup"], found["notes"]
@@ -116,6 +118,18 @@ def test_the_part_overload_gives_its_rows_and_reconciles(tmp_path: Path) -> None
         figure = rows[f"overload.{name}"]["figure"]
         assert (figure["failed"], figure["median"] > 0) == (0, True), figure
     assert rows["overload.goodput"]["goal"] == {"at_least": 0.8}
+
+
+def test_live_payments_meet_every_feature_and_roles_have_bounds(tmp_path: Path) -> None:
+    # The part itself fails for a payment without one of the features.
+    with bench(tmp_path, "--only live,bounds --connections 3 --seconds 0.5") as process:
+        rows = {row["id"]: row for row in report(process)["rows"]}
+    for name in ("live", "live.p99", "live.processor"):
+        assert rows[name]["ratio"] > 0, rows[name]
+    assert rows["live.processor"]["goal"] == {"at_most": 1.2}
+    # The leader does all that a follower does, and more.
+    merchant, follower = (rows[f"bounds.{n}"]["figure"]["median"] for n in ("merchant", "follower"))
+    assert 0 < merchant < follower
 
 
 def test_a_processors_calls_are_taken_from_the_latency(tmp_path: Path) -> None:

@@ -84,6 +84,8 @@ public struct NodeFileTemplate: Sendable {
     public var merchant: Merchant?
     /// Whether events may be sent to this machine, as of a demo.
     public var allowsPrivateWebhooks = false
+    /// Further authorities of webhook endpoints' certificates.
+    public var webhookAuthorities: String?
     /// Where merchants connect with TLS, and the certificate and its key; nil without.
     public var https: (address: SocketAddress, certificate: String, key: String)?
     /// Where peers connect, if it is not the node's address in the plan.
@@ -370,7 +372,7 @@ public struct NodeFileTemplate: Sendable {
 
         # Events go to merchants' endpoints at public addresses only, unless this is true.
         webhooks:
-          allow_private_addresses: \(allowsPrivateWebhooks)
+          allow_private_addresses: \(allowsPrivateWebhooks)\(webhookAuthoritiesLine)
 
         # Operators show certificates of the cluster's authority: sunny cluster operator create.
         # New commands need one. Those of older releases do too if this is true.
@@ -399,6 +401,10 @@ public struct NodeFileTemplate: Sendable {
         guard let passkeyDomain else { return "" }
         return "\n# Passkeys work at this domain and below it.\nconsole:\n"
             + "  passkey_domain: \(passkeyDomain)\n"
+    }
+
+    private var webhookAuthoritiesLine: String {
+        webhookAuthorities.map { "\n  authorities: \(yaml($0))" } ?? ""
     }
 
     private var peerListenerLine: String {

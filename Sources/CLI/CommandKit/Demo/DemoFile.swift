@@ -172,6 +172,9 @@ package struct DemoSettings: Codable, Sendable {
     package var replicaCount: Int?
     package var replaceAfter: Duration?
     package var backupFolder: String?
+    /// Of a benchmark: the links to the simulated acquirers are in live mode, and webhook endpoints
+    /// may have certificates of the cluster's authority.
+    package var isLive: Bool?
 
     /// Whether the last of `acquirers` are those of `DemoMethods`.
     package var hasMethods: Bool { acquirers.last?.id == DemoMethods.acquirers.last?.id }

@@ -24,7 +24,7 @@ package struct DemoFolder: Sendable {
     /// The authority of all certificates of the demo.
     package var authorityCertificate: String { authority + "/authority.crt" }
     /// The certificate for `localhost`.
-    var serverFolder: String { path + "/https" }
+    package var serverFolder: String { path + "/https" }
     /// The certificate of the demo's operator.
     package var operatorFolder: String { path + "/operator" }
 

@@ -377,7 +377,7 @@ enum DemoConfiguration {
             }, replicaCount: demo.replicaCount ?? ClusterPlan.replicaCountDefault)
         if let time = demo.replaceAfter { plan.growth.replaceAfter = time }
         let links = try demo.acquirers.map { acquirer throws(CommandFailure) in
-            try link(to: acquirer, in: folder)
+            try link(to: acquirer, isLive: demo.isLive == true, in: folder)
         }
         var template = NodeFileTemplate(
             heading: "# Written by sunny demo, and again at each start.",
@@ -389,6 +389,7 @@ enum DemoConfiguration {
         if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
         if let shardCount { template.shardCount = shardCount }
         template.allowsPrivateWebhooks = true
+        if demo.isLive == true { template.webhookAuthorities = "authority/authority.crt" }
         template.takesCardNumbers = demo.refusesCardNumbers != true
         template.passkeyDomain = demo.passkeyDomain
         if demo.hasLake == true {
@@ -410,7 +411,7 @@ enum DemoConfiguration {
     }
 
     private static func link(
-        to acquirer: DemoSettings.Acquirer, in folder: DemoFolder
+        to acquirer: DemoSettings.Acquirer, isLive: Bool, in folder: DemoFolder
     ) throws(CommandFailure) -> NodeFileTemplate.Link {
         let address = local(acquirer.relayPort ?? acquirer.port, acquirer.host)
         var link = NodeFileTemplate.Link(
@@ -419,7 +420,7 @@ enum DemoConfiguration {
                 .processor(
                     kind: $0.kind.rawValue, url: $0.kind == .sepa ? nil : "http://\(address)")
             }
-                ?? .iso8583(address))
+                ?? .iso8583(address), isLive: isLive)
         link.folder = "\(acquirer.id).files"
         link.settings = acquirer.processor?.settings(of: acquirer.id, at: address) ?? []
         link.settings += try acquirer.dialect?.settings(in: folder) ?? []

@@ -23,12 +23,13 @@ final class BenchShop {
     fileprivate let templates: [Template]
     /// By the step that they wait for.
     fileprivate var waiting: [Deque<Payment>] = PaymentStep.allCases.map { _ in [] }
-    fileprivate var number: UInt64 = .random(in: 0..<1 << 62)
+    private var number: UInt64 = .random(in: 0..<1 << 62)
 
     /// Enough that no two connections want the same payment.
     private static let waitingCountMax: Int = 4096
     /// Letters only: a run of digits could be taken for a card number, and be rejected.
-    fileprivate static let keyByteCount: Int = 16
+    private static let keyByteCount: Int = 16
+    private static let statusField: [UInt8] = Array("\"status\": \"".utf8)
 
     init(key: String) {
         self.key = key
@@ -51,6 +52,28 @@ final class BenchShop {
         "GET \(target) HTTP/1.1\r\n\(fields(key))\r\n"
     }
 
+    /// With asterisks in the place of its idempotency key.
+    static func post(_ target: String, _ body: String, key: String) -> String {
+        "POST \(target) HTTP/1.1\r\n\(fields(key))"
+            + "Content-Type: application/x-www-form-urlencoded\r\n"
+            + "Idempotency-Key: bench-\(String(repeating: "*", count: keyByteCount))\r\n"
+            + "Content-Length: \(body.utf8.count)\r\n\r\n\(body)"
+    }
+
+    func writeNewIdempotencyKey(into bytes: inout ByteBuffer, at gap: Int) {
+        number += 1
+        // Scattered, as the random keys of an SDK are; an odd factor keeps them distinct.
+        let key: UInt64 = number &* 0x9E37_79B9_7F4A_7C15
+        for digit in 0..<Self.keyByteCount {
+            bytes.setInteger(UInt8(ascii: "a") + UInt8(key >> (4 * digit) & 15), at: gap + digit)
+        }
+    }
+
+    static func hasStatus(_ status: [UInt8], _ body: UnsafeRawBufferPointer) -> Bool {
+        guard let place = HTTPBytes.end(ofLast: statusField, in: body) else { return false }
+        return HTTPBytes.has(status, at: place, in: body)
+    }
+
     private static func fields(_ key: String) -> String {
         "Host: localhost\r\nAuthorization: Bearer \(key)\r\n"
     }
@@ -58,10 +81,7 @@ final class BenchShop {
     private static func template(of step: PaymentStep, key: String) -> Template {
         let payment: String = String(repeating: "#", count: Payment.byteCount)
         func post(_ target: String, _ body: String) -> String {
-            "POST \(target) HTTP/1.1\r\n\(fields(key))"
-                + "Content-Type: application/x-www-form-urlencoded\r\n"
-                + "Idempotency-Key: bench-\(String(repeating: "*", count: keyByteCount))\r\n"
-                + "Content-Length: \(body.utf8.count)\r\n\r\n\(body)"
+            Self.post(target, body, key: key)
         }
         let all: String = "/v1/payment_intents"
         let terms: String = "amount=1000&currency=usd&payment_method=pm_card_visa"
@@ -102,7 +122,6 @@ private final class PaymentClient: LoadClient {
     private var index: Int = 0
 
     private static let paymentPrefix: [UInt8] = Array("pi_".utf8)
-    private static let statusField: [UInt8] = Array("\"status\": \"".utf8)
 
     init(shop: BenchShop, nextIndex: @escaping () -> Int) {
         self.shop = shop
@@ -123,22 +142,14 @@ private final class PaymentClient: LoadClient {
             bytes.setInteger(payment.words.2, at: gap + 16, endianness: .host)
             if template.step == .retrieve { shop.keep(payment, for: .retrieve) }
         }
-        guard let gap = template.keyGap else { return }
-        shop.number += 1
-        // Scattered, as the random keys of an SDK are; an odd factor keeps them distinct.
-        let key: UInt64 = shop.number &* 0x9E37_79B9_7F4A_7C15
-        for digit in 0..<BenchShop.keyByteCount {
-            bytes.setInteger(UInt8(ascii: "a") + UInt8(key >> (4 * digit) & 15), at: gap + digit)
-        }
+        if let gap = template.keyGap { shop.writeNewIdempotencyKey(into: &bytes, at: gap) }
     }
 
     func readAnswer(from bytes: inout ByteBuffer, reply: inout ByteBuffer) -> Bool? {
         HTTPBytes.readAnswer(from: &bytes) { body in
             let template: BenchShop.Template = shop.templates[index]
             if template.step == .list { return HTTPBytes.end(of: template.status, in: body) != nil }
-            guard let place = HTTPBytes.end(ofLast: Self.statusField, in: body),
-                HTTPBytes.has(template.status, at: place, in: body),
-                let payment = Self.payment(in: body)
+            guard BenchShop.hasStatus(template.status, body), let payment = Self.payment(in: body)
             else { return false }
             switch template.step {
             case .create: shop.keep(payment, for: .confirm)

@@ -43,10 +43,15 @@ extension PaymentsBench {
             try addProcessorTime(size, most[Self.nodes(size)] ?? [])
         }
         guard let etcd else { return }
+        if let turns = most[Self.nodes(3)] {
+            report.add(
+                "processor.nodes_3.to_put",
+                processorTime("processor for a payment, 3 nodes", turns),
+                beside: processorTime("a put, JSON", most[etcd.gateway.name] ?? []), goal: .most(1))
+        }
         for (id, subject) in [("etcd", etcd.gateway), ("etcd_grpc", etcd.grpc)] {
             let name: String = "processor for a put: \(subject.name)"
-            report.add(
-                "processor.\(id)", each(name, most[subject.name] ?? []) { $0.seconds.reduce(0, +) })
+            report.add("processor.\(id)", processorTime(name, most[subject.name] ?? []))
         }
     }
 
@@ -105,10 +110,13 @@ extension PaymentsBench {
     private func addProcessorTime(_ size: Int, _ turns: [Turn]) throws {
         let id: String = "processor.nodes_\(size)"
         let name: String = "processor for a payment, \(Self.nodes(size)) and acquirers"
-        report.add(
-            id, each(name, turns) { $0.seconds.reduce(0, +) }, goal: size == 3 ? .most(0.35) : nil)
+        report.add(id, processorTime(name, turns), goal: size == 3 ? .most(0.35) : nil)
         guard size == 3 || !options.nodes.values.contains(3) else { return }
-        let gateway: Gateway = try gateway(nodeCount: size)
+        try addShares(id, of: try gateway(nodeCount: size), turns)
+    }
+
+    /// A row for the processor time of each process.
+    func addShares(_ id: String, of gateway: Gateway, _ turns: [Turn]) throws {
         let leader: Int = try gateway.cluster.leader(of: gateway.merchant)
         let owner: Int = try gateway.cluster.waitForLinks()
         for (index, process) in gateway.cluster.ids.enumerated() {
@@ -119,6 +127,11 @@ extension PaymentsBench {
         }
         report.add(
             "\(id).generator", each("  besides, the generator", turns) { $0.generatorSeconds })
+    }
+
+    /// Of all the subject's processes.
+    func processorTime(_ name: String, _ turns: [Turn]) -> Figure {
+        each(name, turns) { $0.seconds.reduce(0, +) }
     }
 
     /// Milliseconds for each request that was done.

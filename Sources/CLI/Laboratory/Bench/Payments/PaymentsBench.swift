@@ -21,6 +21,8 @@ final class PaymentsBench {
         let name: String
         let pids: () -> [pid_t]
         var traffic: LoadTraffic
+        /// Waits for work that belongs to a load and outlasts its answers.
+        var finish: ((inout LoadResult) -> Void)?
     }
 
     /// One load, and the processor seconds of each of the subject's processes and of ours.
@@ -78,6 +80,8 @@ final class PaymentsBench {
                 case .ramp: try measureRamp()
                 case .mix: try measureMix()
                 case .reads: try measureReads()
+                case .live: try measureLivePath()
+                case .bounds: try measureBounds()
                 case .follower: try measureStalledFollower()
                 case .acquirer: try measureDeadAcquirer()
                 case .badInput: try measureBadInput()
@@ -145,15 +149,17 @@ final class PaymentsBench {
         if [.overload, .memory, .shards, .https, .inFlight].contains(part) { gateways = [:] }
     }
 
-    func startCluster(nodeCount: Int, shardCount: Int? = nil, processor: DemoProcessor? = nil)
-        throws -> SunnyCluster
-    {
+    func startCluster(
+        nodeCount: Int, shardCount: Int? = nil, processor: DemoProcessor? = nil,
+        isLive: Bool = false
+    ) throws -> SunnyCluster {
         tell("starting \(Self.nodes(nodeCount))" + (shardCount.map { " with \($0) shards" } ?? ""))
         clusterCount += 1
         return try SunnyCluster(
             options.binary.map(Files.absolute) ?? Program.sunny, nodeCount: nodeCount,
-            shardCount: shardCount, processor: processor, usesHsm: report.setup.vault != "software",
-            in: "\(folder)/cluster-\(clusterCount)", keepsFiles: options.place.dir != nil, cleanup)
+            shardCount: shardCount, processor: processor, isLive: isLive,
+            usesHsm: report.setup.vault != "software", in: "\(folder)/cluster-\(clusterCount)",
+            keepsFiles: options.place.dir != nil, cleanup)
     }
 
     /// The shared cluster of this size, warm.
@@ -226,6 +232,10 @@ final class PaymentsBench {
     /// Nil in a run without TLS.
     func tls(trusting file: String?, offering name: String = "http/1.1") throws -> NIOSSLContext? {
         guard options.tls, let file else { return nil }
+        return try Self.tlsContext(trusting: file, offering: name)
+    }
+
+    static func tlsContext(trusting file: String, offering name: String) throws -> NIOSSLContext {
         var configuration: TLSConfiguration = .makeClientConfiguration()
         configuration.trustRoots = .file(file)
         configuration.applicationProtocols = [name]
@@ -237,8 +247,9 @@ final class PaymentsBench {
     /// A short closed loop that fills caches, and returns about the peak rate.
     @discardableResult
     func warm(_ subject: Subject) throws -> Double {
-        let result: LoadResult = LoadGenerator.run(
+        var result: LoadResult = LoadGenerator.run(
             subject.traffic, for: .seconds(min(1, options.seconds)))
+        subject.finish?(&result)
         guard result.doneCount > 0 else {
             throw CommandFailure(
                 .unavailable,
@@ -254,8 +265,9 @@ final class PaymentsBench {
     func turn(_ subject: Subject, _ label: String, beside others: [LoadTraffic] = []) -> Turn {
         let use: ProcessUse = ProcessUse(subject.pids())
         let (before, ownBefore): ([Double], Double) = (use.seconds, ProcessUse.seconds(of: 0))
-        let result: LoadResult = LoadGenerator.run(
+        var result: LoadResult = LoadGenerator.run(
             [subject.traffic] + others, for: .seconds(options.seconds))[0]
+        subject.finish?(&result)
         let own: Double = ProcessUse.seconds(of: 0) - ownBefore
         use.waitUntilQuiet()
         tell(

@@ -7,7 +7,7 @@ import Glibc
 struct PaymentsBenchCommand: ParsableCommand {
     /// In the order in which they run.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case peak, ramp, mix, reads, follower, acquirer
+        case peak, ramp, mix, reads, live, bounds, follower, acquirer
         case badInput = "bad-input"
         case overload, memory, shards, https
         case inFlight = "in-flight"
@@ -50,6 +50,8 @@ struct PaymentsBenchCommand: ParsableCommand {
               ramp       latency of payments at rising rates, in an open loop
               mix        the same for the requests of --mix
               reads      retrieves at the leader and at a follower
+              live       live payments with a customer, rules, a risk model and a webhook
+              bounds     the rates that one merchant and one owner of links can reach
               follower   throughput while a follower is stalled
               acquirer   latency while the preferred acquirer is dead
               bad-input  latency beside a slow reader, idle connections, a hot merchant

@@ -48,6 +48,17 @@ struct ProcessUse {
         return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
     }
 
+    /// For each thread of a process, by its id. Empty on a kernel without `CONFIG_SCHED_INFO`.
+    static func threadSeconds(of pid: pid_t) -> [String: Double] {
+        var seconds: [String: Double] = [:]
+        for thread in Files.names(in: "/proc/\(pid)/task") {
+            let line: [UInt8] = Files.read("/proc/\(pid)/task/\(thread)/schedstat") ?? []
+            let nanoseconds: ArraySlice<UInt8> = line.prefix { $0 != UInt8(ascii: " ") }
+            seconds[thread] = Double(String(decoding: nanoseconds, as: UTF8.self)).map { $0 / 1e9 }
+        }
+        return seconds
+    }
+
     private static func number(_ field: String, of pid: pid_t) -> Int? {
         let text: String = String(decoding: Files.read("/proc/\(pid)/status") ?? [], as: UTF8.self)
         return text.split(separator: "\n").first { $0.hasPrefix(field) }

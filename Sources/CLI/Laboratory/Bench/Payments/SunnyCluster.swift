@@ -46,11 +46,13 @@ final class SunnyCluster {
 
     /// Starts everything, and returns when payments are taken.
     ///
-    /// - Parameter processor: takes the place of both acquirers.
+    /// - Parameters:
+    ///   - processor: takes the place of both acquirers.
+    ///   - isLive: whether the links and the merchants' keys are in live mode.
     init(
         _ program: String, nodeCount: Int, shardCount: Int?, processor: DemoProcessor?,
-        usesHsm: Bool, in path: String,
-        keepsFiles: Bool, _ cleanup: BenchCleanup
+        isLive: Bool = false, usesHsm: Bool, in path: String, keepsFiles: Bool,
+        _ cleanup: BenchCleanup
     ) throws {
         let folder: DemoFolder = DemoFolder(path: path)
         self.folder = folder
@@ -65,6 +67,7 @@ final class SunnyCluster {
         // Certificates outlast a run.
         settings.signer = nil
         settings.usesHsm = usesHsm
+        settings.isLive = isLive
         let nodeIDs: [String] = settings.nodes.map(\.id)
         lock = try cleanup.uninterrupted {
             try Files.makeFolder(folder.logs)
@@ -87,6 +90,8 @@ final class SunnyCluster {
         let started: [DemoLauncher.StartedNode] = try nodes.map(startNode)
         try launcher.connectProcessors(settings)
         try launcher.waitUntilReady(started)
+        // A payment's cost depends on the version. Another build may never reach our newest.
+        launcher.waitForNewestVersion(started, isNew: false)
         try waitForLinks()
     }
 
@@ -173,11 +178,29 @@ final class SunnyCluster {
     }
 
     /// The node that leads the merchant's shard.
-    func leader(of merchant: Merchant) throws -> Int {
+    func leader(of merchant: Merchant) throws -> Int { try shard(of: merchant).leader }
+
+    private func shard(of merchant: Merchant) throws -> (number: Int, leader: Int) {
         try wait(for: "a leader") {
             guard let page: ClusterPage = page("cluster") else { return nil }
             let shard: Int = merchant.id.stem.slot.shard(of: page.shards.count)
             return page.shards.first { $0.shard == shard }?.leader.flatMap(ids.firstIndex)
+                .map { (shard, $0) }
+        }
+    }
+
+    /// Has the merchant's shard led by another node than the owner of the links, and returns both.
+    func separateRoles(of merchant: Merchant) throws -> (leader: Int, owner: Int) {
+        try operate(["cluster", "flags", "set", "rebalancing", "off"])
+        return try wait(for: "a leader that does not own the links") {
+            let (number, leader): (Int, Int) = try shard(of: merchant)
+            let owner: Int = try waitForLinks()
+            guard leader == owner else { return (leader, owner) }
+            // It is refused while an earlier one is under way.
+            _ = try? operate([
+                "cluster", "transfer", "\(number)", "--to", ids[(owner + 1) % nodes.count],
+            ])
+            return nil
         }
     }
 
@@ -200,9 +223,9 @@ final class SunnyCluster {
     }
 
     /// A minute, which is longer than the backoff of a link.
-    private func wait<Value>(for what: String, _ find: () -> Value?) throws -> Value {
+    private func wait<Value>(for what: String, _ find: () throws -> Value?) throws -> Value {
         for _ in 0..<1200 {
-            if let value = find() { return value }
+            if let value = try find() { return value }
             usleep(50_000)
         }
         throw CommandFailure(
@@ -220,18 +243,16 @@ final class SunnyCluster {
             let merchant: Account
             let secretKey: String
         }
-        let output: String = try command([
-            "merchants", "create", "--name", "Bench", "--key-requests", "\(Self.keyRequestMax)",
-            "--admin", "\(admin(of: 0))", "--operator", folder.operatorFolder, "--output", "json",
-        ])
+        // Older builds lack the option.
+        let mode: [String] = settings.isLive == true ? ["--mode", "live"] : []
+        let output: String = try operate(
+            ["merchants", "create", "--name", "Bench", "--key-requests", "\(Self.keyRequestMax)"]
+                + mode + ["--output", "json"])
         guard let created = JSON.decode(Created.self, Array(output.utf8)),
             let id = MerchantID(created.merchant.id)
         else { throw failure(of: ["merchants", "create"]) }
         // The merchant has to stay on the shard that is measured. Older builds lack the flag.
-        _ = try? command([
-            "cluster", "flags", "set", "splitting", "off", "--admin", "\(admin(of: 0))",
-            "--operator", folder.operatorFolder,
-        ])
+        _ = try? operate(["cluster", "flags", "set", "splitting", "off"])
         return Merchant(id: id, shop: BenchShop(key: created.secretKey))
     }
 
@@ -261,10 +282,37 @@ final class SunnyCluster {
 
     /// Moves the test clock, and does not wait for the work that this brings.
     func advanceClock(by step: Duration) throws {
-        _ = try command([
-            "clock", "advance", "\(step.components.seconds)s", "--timeout", "0s", "--admin",
-            "\(admin(of: 0))", "--operator", folder.operatorFolder,
+        try operate(["clock", "advance", "\(step.components.seconds)s", "--timeout", "0s"])
+    }
+
+    /// Puts a shipped rule pack into force.
+    func enforce(pack name: String) throws {
+        for step in ["install", "promote"] { try operate(["compliance", "packs", step, name]) }
+    }
+
+    /// Trains a risk model on generated payments, and makes it the champion.
+    ///
+    /// Just the large amounts count as fraud. With the generated labels, the model would send a
+    /// load's flood of new cards to reviews.
+    func installModel() throws {
+        let (payments, model): (String, String) = (
+            folder.path + "/payments.csv", folder.path + "/risk.model"
+        )
+        let generated: String = try command([
+            "risk", "generate", "--cards", "300", "--period", "42d",
         ])
+        let lines: [String] = generated.split(separator: "\n").map { line in
+            // The fifth column is the amount, and the sixth the label.
+            let cells: [Substring] = line.split(separator: ",", omittingEmptySubsequences: false)
+            let amount: Double? = cells.dropFirst(4).first.flatMap { Double($0) }
+            let label: String = amount.map { $0 > 150 ? "1" : "0" } ?? "TX_FRAUD"
+            return cells.prefix(5).joined(separator: ",") + ",\(label)\n"
+        }
+        try Files.write(lines.joined(), to: payments)
+        _ = try command([
+            "risk", "train", payments, "--into", model, "--operator", folder.operatorFolder,
+        ])
+        try operate(["risk", "install", model, "--champion"])
     }
 
     /// Fails unless the nodes and the acquirers agree about every payment.
@@ -272,6 +320,13 @@ final class SunnyCluster {
         _ = try command(
             ["reconcile", "--admin", "\(admin(of: 0))"]
                 + acquirerIDs.flatMap { ["--journal", "\($0)=\(folder.journal(of: $0))"] })
+    }
+
+    /// Runs a command as the operator, at the first node.
+    @discardableResult
+    private func operate(_ arguments: [String]) throws -> String {
+        try command(
+            arguments + ["--admin", "\(admin(of: 0))", "--operator", folder.operatorFolder])
     }
 
     private func command(_ arguments: [String]) throws -> String {
