@@ -204,6 +204,11 @@ endif
 test: system ## Check the format, build everything, run the first tier of tests, and time each part.
 	@python3 Tests/run.py "$(BUILT)" --tier first
 
+.PHONY: budget
+budget: build-setup ## Record the work of a payment, to which `test` holds it.
+	@$(MAKE) -s build-tests
+	@SUNNY_RECORD=1 python3 Tests/run.py "$(BUILT)" --only PaymentBudgetTests
+
 .PHONY: test-long test-tiers
 test-long: system ## Run the tests that are marked long.
 	@python3 Tests/run.py "$(BUILT)" --tier long

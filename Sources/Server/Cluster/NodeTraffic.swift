@@ -7,6 +7,8 @@ package struct NodeTraffic: Sendable {
     package let frames: Int
     package let bytes: Int
     package let syncs: Int
+    /// Written to the journal, without its padding.
+    package let recordBytes: Int
 }
 
 extension ClusterNode {
@@ -16,7 +18,8 @@ extension ClusterNode {
             let sent = node.connections?.onLoop { Array($0.sent.values) } ?? []
             return NodeTraffic(
                 connections: node.connected.count, frames: sent.reduce(0) { $0 + $1.frames },
-                bytes: sent.reduce(0) { $0 + $1.bytes }, syncs: node.journal.counters.syncs)
+                bytes: sent.reduce(0) { $0 + $1.bytes }, syncs: node.journal.counters.syncs,
+                recordBytes: node.journal.counters.recordBytes)
         }
     }
 }

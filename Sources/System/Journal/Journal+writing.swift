@@ -97,6 +97,7 @@ extension Journal {
         written.batches += 1
         written.syncs += report.synchronizations
         written.bytes += report.byteCount
+        written.recordBytes += gathering.recordsByteCount
         written.entries += gathering.records.count {
             if case .entry = $0 { true } else { false }
         }

@@ -45,6 +45,8 @@ extension Journal {
         public internal(set) var syncs = 0
         /// Bytes written, headers and padding included.
         public internal(set) var bytes = 0
+        /// Bytes of the records alone.
+        public internal(set) var recordBytes = 0
         /// Entries that are durable.
         public internal(set) var entries = 0
         public internal(set) var segmentsBegun = 0

@@ -19,6 +19,9 @@ final class SimulatedHooks: @unchecked Sendable {
     }
 
     var trouble: Trouble?
+    /// Whether the server accepts each event at once, and only counts it.
+    var onlyCounts = false
+    fileprivate(set) var countedCount = 0
     /// Gets each body that the server has accepted.
     var didReceive: ([UInt8]) -> Void = { _ in }
     /// Messages that met the trouble.
@@ -76,6 +79,11 @@ struct SimulatedHookSender: WebhookSender {
             post.headers.first { $0.name == name }.flatMap { UInt64($0.value) } ?? 0
         }
         let hooks = hooks.others[post.url] ?? hooks
+        if hooks.onlyCounts {
+            await loop.sleep(for: .milliseconds(1))
+            hooks.countedCount += 1
+            return .status(200)
+        }
         let event = number("Sunny-Event-Number")
         switch hooks.behavior(event) {
         case .silence:
