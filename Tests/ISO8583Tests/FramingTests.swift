@@ -8,6 +8,30 @@ struct FramingTests {
         .hexadecimal(digitCount: 4), .ebcdic(digitCount: 4),
     ]
 
+    @Test("A message that is encoded into its frame has the bytes of the two steps")
+    func inOneStep() throws {
+        var message = Message(.financialRequest)
+        message.set(.primaryAccountNumber, text: "4242424242424242")
+        let bytes = try Codec.encode(message, specification: .sunny1987)
+        for style in Self.styles {
+            for countsItself in [false, true] {
+                let format = FrameFormat(
+                    style, countsItself: countsItself, header: [1, 2], trailer: [3])
+                let expected = try Frame.encode(bytes, format, header: [4, 5])
+                #expect(
+                    Frame.encode(message, specification: .sunny1987, format, header: [4, 5])
+                        == expected)
+            }
+        }
+        func fits(_ count: Int) -> Bool {
+            let format = FrameFormat(.binary2, header: [], maximumByteCount: count)
+            return Frame.encode(message, specification: .sunny1987, format) != nil
+        }
+        #expect(fits(bytes.count) && !fits(bytes.count - 1))
+        message.set(.amount, text: "no digits")
+        #expect(!fits(1000))
+    }
+
     private func drain(_ decoder: inout FrameDecoder) throws -> [Frame] {
         var frames: [Frame] = []
         while let frame = try decoder.next() { frames.append(frame) }

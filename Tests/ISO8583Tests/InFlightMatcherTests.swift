@@ -22,7 +22,7 @@ struct InFlightMatcherTests {
         switch match {
         case .matched(let token): "matched \(token)"
         case .late(let token): "late \(token)"
-        case .duplicate(let token): "duplicate \(token)"
+        case .duplicate: "duplicate"
         case .unknown: "unknown"
         }
     }
@@ -59,16 +59,16 @@ struct InFlightMatcherTests {
         #expect(matcher.nextInstant == at(9))
         let first = message(.authorizationResponse, 1)
         #expect(text(matcher.match(first, now: at(1))) == "matched a")
-        #expect(text(matcher.match(first, now: at(2))) == "duplicate a")
+        #expect(text(matcher.match(first, now: at(2))) == "duplicate")
         #expect(matcher.expire(now: at(8)) == [])
         #expect(matcher.expire(now: at(11)) == ["c", "b"])
         #expect(matcher.inFlightCount == 0)
         #expect(matcher.timedOutCount == 2)
         let second = message(.authorizationResponse, 2)
         #expect(text(matcher.match(second, now: at(60))) == "late b")
-        #expect(text(matcher.match(second, now: at(61))) == "duplicate b")
+        #expect(text(matcher.match(second, now: at(61))) == "duplicate")
         #expect(matcher.timedOutCount == 1)
-        #expect(text(matcher.match(first, now: at(120))) == "duplicate a")
+        #expect(text(matcher.match(first, now: at(120))) == "duplicate")
         #expect(text(matcher.match(first, now: at(121))) == "unknown")
         let third = message(.reversalAdviceResponse, 1)
         #expect(text(matcher.match(third, now: at(131))) == "unknown")
@@ -138,7 +138,7 @@ struct InFlightMatcherTests {
         let answer = message(.reversalAdviceResponse, 5)
         #expect(text(matcher.match(answer, now: at(12))) == "matched second")
         #expect(matcher.expire(now: at(30)) == [])
-        #expect(text(matcher.match(answer, now: at(31))) == "duplicate second")
+        #expect(text(matcher.match(answer, now: at(31))) == "duplicate")
     }
 
     @Test("A lost link times out everything in order, and answers over the next one are late")
@@ -158,6 +158,31 @@ struct InFlightMatcherTests {
         #expect(matcher.inFlightCount == 0)
         #expect(matcher.expire(now: at(1000)) == [])
         #expect(matcher.timedOutCount == 0)
+    }
+
+    @Test("Of answered requests the latest are remembered, however often the ring has turned")
+    func answeredRing() throws {
+        var matcher = Matcher(limits: .init(inFlightCountMaximum: 1, rememberedCountMaximum: 3000))
+        for trace in UInt32(0)..<7000 {
+            try matcher.register(message(.financialRequest, trace), token: "x", deadline: at(10))
+            _ = matcher.match(message(.financialResponse, trace), now: at(1))
+        }
+        let remembered = (UInt32(0)..<7100).filter {
+            text(matcher.match(message(.financialResponse, $0), now: at(2))) == "duplicate"
+        }
+        #expect(remembered == Array(4000..<7000))
+    }
+
+    @Test("A duplicate is not taken for the answer to a request with fewer matching elements")
+    func duplicateOfWiderKey() throws {
+        var matcher = Matcher()
+        let answer = message(.financialResponse, 1)
+        try matcher.register(message(.financialRequest, 1), token: "a", deadline: at(10))
+        try matcher.register(
+            message(.financialRequest, 1, terminal: nil), token: "b", deadline: at(10))
+        #expect(text(matcher.match(answer, now: at(1))) == "matched a")
+        #expect(text(matcher.match(answer, now: at(2))) == "duplicate")
+        #expect(matcher.inFlightCount == 1)
     }
 
     @Test("A host that answers 0400 with 0430 is a pairing")

@@ -23,7 +23,7 @@ struct DeadlineHeap: Sendable {
     /// Removes the items for which `isKept` is false.
     mutating func keep(_ isKept: (Item) -> Bool) {
         let kept = items.filter(isKept)
-        items = []
+        items.removeAll(keepingCapacity: true)
         for item in kept { push(item) }
     }
 
@@ -46,7 +46,7 @@ struct DeadlineHeap: Sendable {
         var parent = 0
         while true {
             var earliest = parent
-            for child in [2 * parent + 1, 2 * parent + 2] where child < items.count {
+            for child in (2 * parent + 1)...(2 * parent + 2) where child < items.count {
                 if precedes(child, earliest) { earliest = child }
             }
             guard earliest != parent else { return first }

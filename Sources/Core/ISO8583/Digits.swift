@@ -121,6 +121,18 @@ enum Digits {
         return value
     }
 
+    /// The last `width` digits of `value`. Up to 15 of them allocate nothing.
+    static func string(_ value: UInt64, width: Int) -> String {
+        String(unsafeUninitializedCapacity: width) { digits in
+            var rest = value
+            for index in (0..<width).reversed() {
+                digits[index] = 0x30 | UInt8(truncatingIfNeeded: rest % 10)
+                rest /= 10
+            }
+            return width
+        }
+    }
+
     /// `value` with zeros in front up to `width` digits; nil when it has more.
     static func text(_ value: UInt64, width: Int) -> [UInt8]? {
         var digits = [UInt8](repeating: UInt8(ascii: "0"), count: width)

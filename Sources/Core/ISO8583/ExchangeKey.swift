@@ -41,6 +41,19 @@ struct ExchangeKey: Hashable, Sendable {
         self.init(responseType, request, fields, selection)
     }
 
+    /// A quick hash, in which consecutive STANs differ. Only our own requests choose stored keys.
+    var digest: UInt64 {
+        let halves = (UInt64(truncatingIfNeeded: head >> 64), UInt64(truncatingIfNeeded: head))
+        var digest = ((halves.0 &* Self.factor) ^ halves.1) &* Self.factor
+        for byte in tail { digest = (digest ^ UInt64(byte)) &* Self.factor }
+        return digest
+    }
+
+    /// 2^64 divided by the golden ratio.
+    private static let factor: UInt64 = 0x9E37_79B9_7F4A_7C15
+
+    func hash(into hasher: inout Hasher) { hasher.combine(digest) }
+
     private mutating func append(_ byte: UInt8) {
         guard headCount < 16 else { return tail.append(byte) }
         head = head << 8 | UInt128(byte)

@@ -54,23 +54,61 @@ public enum Frame: Hashable, Sendable {
         return bytes
     }
 
+    /// Encodes a message right into its frame, so that one array has its card. Nil when an element
+    /// does not fit its definition, or the message exceeds the maximum.
+    public static func encode(
+        _ message: Message, specification: MessageSpecification, _ format: FrameFormat,
+        header: [UInt8]? = nil
+    ) -> [UInt8]? {
+        precondition(
+            header == nil || header?.count == format.headerByteCount, "a header of another length")
+        let start = format.lengthStyle.byteCount
+        let capacity =
+            start + format.headerByteCount + MessageWriter.byteCountMaximum(of: message)
+            + format.trailer.count
+        var fits = true
+        var bytes = [UInt8](capacity: capacity) { output in
+            output.append(repeating: 0, count: start)
+            for byte in header ?? format.header { output.append(byte) }
+            do throws(EncodingError) {
+                try MessageWriter(specification: specification).write(message, to: &output)
+            } catch {
+                fits = false
+            }
+            for byte in format.trailer { output.append(byte) }
+        }
+        guard fits, bytes.count - start <= format.maximumByteCount else {
+            for index in bytes.indices { bytes[index] = 0 }
+            return nil
+        }
+        write(bytes.count - start + format.ownByteCount, format.lengthStyle, over: &bytes)
+        return bytes
+    }
+
     private static func prefix(_ count: Int, _ style: FrameFormat.LengthStyle) -> [UInt8] {
-        func places(base: Int, _ byte: (UInt8) -> UInt8 = { $0 }) -> [UInt8] {
-            var bytes = [UInt8](repeating: 0, count: style.byteCount)
+        var bytes = [UInt8](repeating: 0, count: style.byteCount)
+        write(count, style, over: &bytes)
+        return bytes
+    }
+
+    /// Writes a length over the zeros at the start of `bytes`.
+    private static func write(
+        _ count: Int, _ style: FrameFormat.LengthStyle, over bytes: inout [UInt8]
+    ) {
+        func places(_ placeCount: Int, base: Int, _ byte: (UInt8) -> UInt8) {
             var rest = count
-            for place in bytes.indices.reversed() {
+            for place in (0..<placeCount).reversed() {
                 bytes[place] = byte(UInt8(rest % base))
                 rest /= base
             }
-            return bytes
         }
-        return switch style {
-        case .binary2, .binary3, .binary4: places(base: 256)
-        case .binary2AndZeros: [UInt8(count >> 8), UInt8(count & 0xFF), 0, 0]
-        case .ascii: places(base: 10) { 0x30 | $0 }
-        case .ebcdic: places(base: 10) { 0xF0 | $0 }
-        case .hexadecimal: places(base: 16) { UInt8(hexadecimal: $0) }
-        case .bcd2: places(base: 100) { ($0 / 10) << 4 | $0 % 10 }
+        switch style {
+        case .binary2, .binary3, .binary4: places(style.byteCount, base: 256) { $0 }
+        case .binary2AndZeros: places(2, base: 256) { $0 }
+        case .ascii(let digits): places(digits, base: 10) { 0x30 | $0 }
+        case .ebcdic(let digits): places(digits, base: 10) { 0xF0 | $0 }
+        case .hexadecimal(let digits): places(digits, base: 16) { UInt8(hexadecimal: $0) }
+        case .bcd2: places(2, base: 100) { ($0 / 10) << 4 | $0 % 10 }
         }
     }
 }

@@ -27,7 +27,8 @@ public struct FrameDecoder: Sendable {
     public var pendingByteCount: Int { buffer.count - consumedCount }
 
     /// Appends received bytes. They are dropped once the decoder has failed.
-    public mutating func feed(_ bytes: some Collection<UInt8>) {
+    @_specialize(where Bytes == [UInt8])
+    public mutating func feed<Bytes: Collection<UInt8>>(_ bytes: Bytes) {
         guard case .reading = state else { return }
         if consumedCount > 0 {
             bufferOffset += consumedCount

@@ -49,7 +49,7 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
         /// The answer to a request that has timed out.
         case late(Token)
         /// An answer to a request that has its answer already.
-        case duplicate(Token)
+        case duplicate
         /// No answer to anything that is remembered, or no answer at all.
         case unknown
     }
@@ -66,29 +66,19 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
         case full
     }
 
-    private enum State: Sendable {
-        case inFlight
-        case timedOut(until: MonotonicInstant)
-        case answered(until: MonotonicInstant)
-    }
-
-    private struct Entry: Sendable {
-        let token: Token
-        let sequence: UInt64
-        var state: State
-    }
-
     public let limits: Limits
     private let pairing: ResponsePairing
     private let fields: [FieldNumber]
     /// The sets of `fields` that requests have had, the larger ones first.
     private var selections: [ExchangeKey.Selection] = []
-    private var entries: [ExchangeKey: Entry] = [:]
+    /// The requests that are in flight or timed out.
+    private var entries: [ExchangeKey: OpenExchange] = [:]
+    /// By `OpenExchange.slot`. Apart from the entries, whose code is then not generic.
+    private var tokens: [Token?] = []
+    private var freeSlots: [Int] = []
     /// One live item for each entry, and stale ones whose sequence no entry has.
     private var deadlines = DeadlineHeap()
-    /// The answered requests in a ring, the oldest at `answeredNext` once it is full.
-    private var answered: [DeadlineHeap.Mark] = []
-    private var answeredNext = 0
+    private var answered: AnsweredKeys
     private var nextSequence: UInt64 = 0
     /// Requests without an answer yet.
     public private(set) var inFlightCount = 0
@@ -104,6 +94,7 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
         self.fields = fields.filter { !$0.isSensitive }
         self.limits = limits
         self.pairing = pairing
+        answered = AnsweredKeys(countMax: limits.rememberedCountMaximum)
     }
 
     /// When `expire` has something to do next, or earlier; nil when it never has.
@@ -122,39 +113,37 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
             selections.append(key.selection)
             selections.sort { $0.nonzeroBitCount > $1.nonzeroBitCount }
         }
-        let previous = entries[key]?.state
-        var timedOutAfter = timedOutCount
-        switch previous {
-        case .inFlight: throw .keyInFlight
-        case .timedOut: timedOutAfter -= 1
-        case .answered, nil: break
-        }
+        let previous = entries[key]
+        if let previous, previous.timedOutUntil == nil { throw .keyInFlight }
+        let timedOutAfter = timedOutCount - (previous == nil ? 0 : 1)
         guard inFlightCount < limits.inFlightCountMaximum,
             inFlightCount + timedOutAfter < limits.rememberedCountMaximum
         else { throw .full }
         timedOutCount = timedOutAfter
         inFlightCount += 1
-        entries[key] = Entry(token: token, sequence: nextSequence, state: .inFlight)
+        let slot = previous?.slot ?? freeSlots.popLast() ?? tokens.count
+        if slot == tokens.count { tokens.append(token) } else { tokens[slot] = token }
+        entries[key] = OpenExchange(sequence: nextSequence, slot: slot)
         schedule(key, nextSequence, at: deadline)
         nextSequence += 1
     }
 
     /// Finds the request that `response` answers.
     public mutating func match(_ response: Message, now: MonotonicInstant) -> Match {
-        guard let (key, entry) = entry(answeredBy: response) else { return .unknown }
-        switch entry.state {
-        case .inFlight:
-            inFlightCount -= 1
-            markAnswered(key, entry, now)
-            return .matched(entry.token)
-        case .timedOut(let until):
-            guard now < until else { return .unknown }
-            timedOutCount -= 1
-            markAnswered(key, entry, now)
-            return .late(entry.token)
-        case .answered(let until):
-            return now < until ? .duplicate(entry.token) : .unknown
+        for selection in selections {
+            guard let key = ExchangeKey(response.type, response, fields, selection) else {
+                continue
+            }
+            guard let entry = entries.removeValue(forKey: key) else {
+                if answered.contains(key, at: now) { return .duplicate }
+                continue
+            }
+            let token = release(entry)
+            if let until = entry.timedOutUntil, until <= now { return .unknown }
+            answered.add(key, until: now + limits.memory)
+            return entry.timedOutUntil == nil ? .matched(token) : .late(token)
         }
+        return .unknown
     }
 
     /// The tokens of requests whose deadline is at or before `now`, by deadline; forgets requests
@@ -162,27 +151,18 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     public mutating func expire(now: MonotonicInstant) -> [Token] {
         var expired: [Token] = []
         while let item = deadlines.pop(through: now) {
-            guard let entry = entries[item.mark.key], entry.sequence == item.mark.sequence else {
+            let key = item.mark.key
+            guard let entry = entries[key], entry.sequence == item.mark.sequence else { continue }
+            guard let until = entry.timedOutUntil else {
+                expired.append(markTimedOut(key, entry, now))
+                schedule(key, entry.sequence, at: now + limits.memory)
                 continue
             }
-            switch entry.state {
-            case .inFlight:
-                let until = markTimedOut(item.mark.key, now)
-                schedule(item.mark.key, item.mark.sequence, at: until)
-                expired.append(entry.token)
-            case .timedOut(let until):
-                if until > now {
-                    schedule(item.mark.key, item.mark.sequence, at: until)
-                } else {
-                    timedOutCount -= 1
-                    entries[item.mark.key] = nil
-                }
-            case .answered(let until):
-                if until > now {
-                    schedule(item.mark.key, item.mark.sequence, at: until)
-                } else {
-                    entries[item.mark.key] = nil
-                }
+            if until > now {
+                schedule(key, entry.sequence, at: until)
+            } else {
+                entries[key] = nil
+                _ = release(entry)
             }
         }
         return expired
@@ -192,13 +172,9 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     /// deadline had come: the link is lost, and whether they arrived is unknown. Their answers may
     /// still come, as `.late`, over the next connection.
     public mutating func expireAll(now: MonotonicInstant) -> [Token] {
-        var open: [(key: ExchangeKey, entry: Entry)] = []
-        for (key, entry) in entries {
-            if case .inFlight = entry.state { open.append((key, entry)) }
-        }
-        open.sort { $0.entry.sequence < $1.entry.sequence }
-        for (key, _) in open { markTimedOut(key, now) }
-        return open.map(\.entry.token)
+        let open = entries.filter { $0.value.timedOutUntil == nil }
+            .sorted { $0.value.sequence < $1.value.sequence }
+        return open.map { markTimedOut($0.key, $0.value, now) }
     }
 
     /// Forgets a request that was registered and of which provably no byte was sent. Nil when it is
@@ -206,49 +182,27 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     public mutating func withdraw(_ request: Message) -> Token? {
         guard let responseType = pairing.response(to: request.type),
             let key = ExchangeKey(responseType, request: request, fields), let entry = entries[key],
-            case .inFlight = entry.state
+            entry.timedOutUntil == nil
         else { return nil }
-        inFlightCount -= 1
         entries[key] = nil
-        return entry.token
+        return release(entry)
     }
 
-    private func entry(answeredBy response: Message) -> (ExchangeKey, Entry)? {
-        for selection in selections {
-            guard let key = ExchangeKey(response.type, response, fields, selection) else {
-                continue
-            }
-            if let entry = entries[key] { return (key, entry) }
-        }
-        return nil
+    /// Takes the token of an entry that was removed.
+    private mutating func release(_ entry: OpenExchange) -> Token {
+        if entry.timedOutUntil == nil { inFlightCount -= 1 } else { timedOutCount -= 1 }
+        freeSlots.append(entry.slot)
+        return tokens[entry.slot].take()!
     }
 
     /// Leaves the entry's item as it is: one that comes early is put back at the right instant.
-    @discardableResult
-    private mutating func markTimedOut(_ key: ExchangeKey, _ now: MonotonicInstant)
-        -> MonotonicInstant
-    {
-        let until = now + limits.memory
-        entries[key]?.state = .timedOut(until: until)
+    private mutating func markTimedOut(
+        _ key: ExchangeKey, _ entry: OpenExchange, _ now: MonotonicInstant
+    ) -> Token {
+        entries[key]?.timedOutUntil = now + limits.memory
         inFlightCount -= 1
         timedOutCount += 1
-        return until
-    }
-
-    private mutating func markAnswered(_ key: ExchangeKey, _ entry: Entry, _ now: MonotonicInstant)
-    {
-        var entry = entry
-        entry.state = .answered(until: now + limits.memory)
-        entries[key] = entry
-        let mark = DeadlineHeap.Mark(key: key, sequence: entry.sequence)
-        guard answered.count == limits.rememberedCountMaximum else {
-            answered.append(mark)
-            return
-        }
-        let oldest = answered[answeredNext]
-        if entries[oldest.key]?.sequence == oldest.sequence { entries[oldest.key] = nil }
-        answered[answeredNext] = mark
-        answeredNext = (answeredNext + 1) % answered.count
+        return tokens[entry.slot]!
     }
 
     /// Adds an item, and drops the stale ones when they are most of the heap, so that the heap
@@ -261,4 +215,13 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
         guard deadlines.count > 2 * entries.count + 64 else { return }
         deadlines.keep { entries[$0.mark.key]?.sequence == $0.mark.sequence }
     }
+}
+
+/// A request that is in flight or has timed out.
+private struct OpenExchange: Sendable {
+    let sequence: UInt64
+    /// The place of its token.
+    let slot: Int
+    /// The end of its memory; nil while it is in flight.
+    var timedOutUntil: MonotonicInstant?
 }

@@ -21,10 +21,15 @@ extension Message {
         pairing: ResponsePairing = .standard
     ) -> Message? {
         guard let type = pairing.response(to: type) else { return nil }
-        var response = Message(type)
-        for number in echoing where !number.isSensitive {
-            if let value = self[number] { response.set(number, value) }
+        // One array for all values: setting each in a message costs several times as much.
+        var (layout, bytes) = (MessageLayout(type), [UInt8]())
+        bytes.reserveCapacity(Self.firstByteCount)
+        for number in echoing where contains(number) && !number.isSensitive {
+            guard let value = self[number] else { continue }
+            layout.set(number, MessageLayout.Slot(bytes.count, count: value.count))
+            bytes += value
         }
+        var response = Message(consume layout, in: (consume bytes)[...])
         response.responseCode = code
         return response
     }

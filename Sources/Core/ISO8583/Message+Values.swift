@@ -9,9 +9,9 @@ extension Message {
 
     /// A data element as text without the blanks that fill it up on the right.
     public func trimmedText(_ number: FieldNumber) -> String? {
-        guard var text = text(number) else { return nil }
-        while text.last == " " { text.removeLast() }
-        return text
+        guard let bytes = self[number], bytes.allSatisfy({ $0 < 0x80 }) else { return nil }
+        let end = bytes.lastIndex { $0 != UInt8(ascii: " ") }
+        return end.map { String(decoding: bytes[...$0], as: UTF8.self) } ?? ""
     }
 
     /// A data element of digits as a number; nil when it is absent, has other content, or exceeds
@@ -26,7 +26,8 @@ extension Message {
     }
 
     /// Sets a data element to the text's UTF-8 bytes.
-    public mutating func set(_ number: FieldNumber, text: some StringProtocol) {
+    @_specialize(where Text == String)
+    public mutating func set<Text: StringProtocol>(_ number: FieldNumber, text: Text) {
         set(number, text.utf8)
     }
 

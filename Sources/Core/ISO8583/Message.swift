@@ -12,7 +12,7 @@ public struct Message: Sendable {
     /// The size of the values in `storage` that were not replaced.
     private var liveByteCount: Int
     /// Room for a whole payment message, so that building one seldom grows.
-    private static let firstByteCount = 256
+    static let firstByteCount = 256
 
     /// A message without data elements.
     public init(_ type: MessageType) {
@@ -77,7 +77,7 @@ public struct Message: Sendable {
     public mutating func wipe() {
         layout.removeAll()
         liveByteCount = 0
-        for index in storage.indices { storage[index] = 0 }
+        overwriteStorage()
         storage = []
     }
 
@@ -86,6 +86,11 @@ public struct Message: Sendable {
         let start = storage.startIndex
         guard case .none = slot.packing else { return slot.unpacked(from: storage.span)[...] }
         return storage[(start + range.lowerBound)..<(start + range.upperBound)]
+    }
+
+    private mutating func overwriteStorage() {
+        guard !storage.isEmpty else { return }
+        storage.withUnsafeMutableBufferPointer { $0.update(repeating: 0) }
     }
 
     /// Values that were replaced stay in the storage until they are most of it: setting an element
@@ -106,7 +111,7 @@ public struct Message: Sendable {
             moved += storage[(storage.startIndex + range.lowerBound)...].prefix(range.count)
             return MessageLayout.Slot(start, count: Int(slot.count), slot.packing)
         }
-        for index in storage.indices { storage[index] = 0 }
+        overwriteStorage()
         storage = moved[...]
         liveByteCount = moved.count
     }

@@ -56,6 +56,9 @@ public struct MessageLayout: Sendable {
     /// A slot for each element of the bitmap, in its order.
     private(set) var slots: [Slot]
 
+    /// Room for the elements of a payment's message, so that building one seldom grows.
+    static let usualCount = 24
+
     /// A layout of the elements of `bitmap`, whose slots come in its order.
     init(_ type: MessageType, _ bitmap: Bitmap = Bitmap(), slots: [Slot] = []) {
         precondition(slots.count == bitmap.count, "a slot for each element")
@@ -94,7 +97,8 @@ public struct MessageLayout: Sendable {
         if bitmap.contains(number) {
             slots[rank] = slot
         } else {
-            slots.insert(slot, at: rank)
+            if slots.isEmpty { slots.reserveCapacity(Self.usualCount) }
+            if rank == slots.count { slots.append(slot) } else { slots.insert(slot, at: rank) }
             bitmap.insert(number)
         }
     }

@@ -10,7 +10,8 @@ struct MessageReader {
     ) throws(MessageError) -> MessageLayout {
         let type = try readType(bytes, specification.typeEncoding)
         let bitmap = try readBitmaps(bytes, specification)
-        let slots = try [Slot](capacity: bitmap.count) { slots throws(MessageError) in
+        let capacity = max(bitmap.count, MessageLayout.usualCount)
+        let slots = try [Slot](capacity: capacity) { slots throws(MessageError) in
             var rest = bitmap
             while let number = rest.popFirst() {
                 guard let definition = specification.fields[number] else {

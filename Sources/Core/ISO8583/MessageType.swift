@@ -114,7 +114,8 @@ public struct MessageType: Hashable, Comparable, Sendable, CustomStringConvertib
 
     /// The four digits.
     public var description: String {
-        String(decoding: digits, as: UTF8.self)
+        let number = (packed >> 12) * 1000 + (packed >> 8 & 0xF) * 100 + (packed >> 4 & 0xF) * 10
+        return Digits.string(UInt64(number + (packed & 0xF)), width: 4)
     }
 
     /// The four digits in ASCII.

@@ -6,10 +6,12 @@ public struct ResponseCode: Hashable, Sendable, CustomStringConvertible {
 
     /// Nil unless the bytes are two ASCII letters or digits.
     public init?(bytes: some Collection<UInt8>) {
-        guard bytes.count == 2, bytes.allSatisfy(\.isAlphanumeric) else { return nil }
-        let pair = Array(bytes)
-        first = pair[0]
-        second = pair[1]
+        var rest = bytes.makeIterator()
+        guard let first = rest.next(), let second = rest.next(), rest.next() == nil,
+            first.isAlphanumeric, second.isAlphanumeric
+        else { return nil }
+        self.first = first
+        self.second = second
     }
 
     /// Nil unless the text is two ASCII letters or digits.
@@ -26,7 +28,13 @@ public struct ResponseCode: Hashable, Sendable, CustomStringConvertible {
     public var bytes: [UInt8] { [first, second] }
 
     /// The two characters.
-    public var description: String { String(decoding: bytes, as: UTF8.self) }
+    public var description: String {
+        String(unsafeUninitializedCapacity: 2) { text in
+            text[0] = first
+            text[1] = second
+            return 2
+        }
+    }
 
     /// Whether the whole amount was approved: plainly, with a look at the cardholder's identity,
     /// for a very important person, or with a new track 3 (00, 08, 11, 16). A partial approval is

@@ -20,15 +20,7 @@ public struct TraceNumber: Hashable, Comparable, Sendable, CustomStringConvertib
     }
 
     /// The six ASCII digits.
-    public var digits: [UInt8] {
-        var digits = [UInt8](repeating: UInt8(ascii: "0"), count: 6)
-        var rest = rawValue
-        for index in digits.indices.reversed() {
-            digits[index] += UInt8(rest % 10)
-            rest /= 10
-        }
-        return digits
-    }
+    public var digits: [UInt8] { Digits.text(UInt64(rawValue), width: 6)! }
 
-    public var description: String { String(decoding: digits, as: UTF8.self) }
+    public var description: String { Digits.string(UInt64(rawValue), width: 6) }
 }

@@ -33,18 +33,20 @@ public struct TransmissionTime: Hashable, Sendable, CustomStringConvertible {
         minute = parts / 100 % 100
         second = parts % 100
         guard 1...12 ~= month else { return nil }
-        let dayCounts = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
-        guard 1...dayCounts[month - 1] ~= day, hour < 24, minute < 60, second < 60 else {
+        guard 1...Self.dayCounts[month - 1] ~= day, hour < 24, minute < 60, second < 60 else {
             return nil
         }
     }
 
     /// The ten ASCII digits.
-    public var digits: [UInt8] {
-        let number = (((month * 100 + day) * 100 + hour) * 100 + minute) * 100 + second
-        return Digits.text(UInt64(number), width: 10)!
-    }
+    public var digits: [UInt8] { Digits.text(number, width: 10)! }
 
     /// The ten digits.
-    public var description: String { String(decoding: digits, as: UTF8.self) }
+    public var description: String { Digits.string(number, width: 10) }
+
+    private var number: UInt64 {
+        UInt64((((month * 100 + day) * 100 + hour) * 100 + minute) * 100 + second)
+    }
+
+    private static let dayCounts = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
 }

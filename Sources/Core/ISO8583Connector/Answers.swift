@@ -13,13 +13,13 @@ import Payments
 extension Reading {
     /// Reads an answer whose type and matching fields are those of the operation's message.
     init(_ answer: Message, to name: Dialect.Operation, _ facts: OperationFacts) {
-        let (dialect, operation) = (facts.dialect, facts.operation)
+        let dialect = facts.dialect
         guard let code = dialect.code(of: answer), let codes = dialect[name]?.codes else {
             self = .unknown
             return
         }
         // A host that calls a repetition a duplicate has the first message.
-        let isRepeated = operation.isRepeat && codes.approvesRepeat(code)
+        let isRepeated = facts.operation.isRepeat && codes.approvesRepeat(code)
         switch (isRepeated ? .approved : codes.meaning(of: code), name) {
         case (.approved, .authorize), (.approved, .sale), (.approved, .increment):
             self =
@@ -36,15 +36,16 @@ extension Reading {
         case (.declined(let code), _):
             self = .declined(
                 Decline(
-                    iso8583: code, brand: operation.method.instrument.brand,
-                    presence: operation.presence))
+                    iso8583: code, brand: facts.operation.method.instrument.brand,
+                    presence: facts.operation.presence))
         }
     }
 
     private static func approval(
         _ answer: Message, to name: Dialect.Operation, _ facts: OperationFacts
     ) -> Reading {
-        let (dialect, rules) = (facts.dialect, facts.dialect.answers)
+        let dialect = facts.dialect
+        var rules: AnswerRules { dialect.answers }
         var check = VerificationCodeCheck.unchecked
         if let rule = rules.verification, let result = dialect.value(at: rule.place, in: answer) {
             if result.starts(with: rule.pass.utf8) { check = .pass }
@@ -65,7 +66,8 @@ extension Reading {
     private static func processorFacts(_ answer: Message, _ facts: OperationFacts)
         -> ProcessorFacts?
     {
-        let (dialect, rules) = (facts.dialect, facts.dialect.answers)
+        let dialect = facts.dialect
+        var rules: AnswerRules { dialect.answers }
         let schemeID = rules.networkTransactionID.flatMap { dialect.text(at: $0, in: answer) }
         var id = rules.hostReference.flatMap { dialect.text(at: $0, in: answer) }
         if id == nil, schemeID != nil, rules.hostReference == nil || facts.operation.kind == .verify

@@ -178,12 +178,24 @@ public struct ISO8583Connector: Connector {
             series: terminal, number: stan)
     }
 
+    /// The card, its code and the acquirer's number, in the fields that hold them.
+    private static let ownerByteCount = 128
+
+    /// Decodes a copy that grows in place.
+    private func decode(_ message: LinkMessage, withRoomFor count: Int) -> Message? {
+        let start = RequestEnvelope.open(message.bytes) == nil ? 0 : RequestEnvelope.byteCount
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(message.bytes.count + count)
+        bytes += message.bytes[start...]
+        return try? Codec.decode(bytes, specification: dialect.specification)
+    }
+
     private func open(_ message: LinkMessage) throws(RequestFault) -> (Message, Dialect.Operation) {
         let head = RequestEnvelope.open(message.bytes)
         guard head?.digest == (dialect.isStandard ? nil : dialect.digest) else {
             throw .otherDialect
         }
-        guard let request = decode(message),
+        guard let request = decode(message, withRoomFor: Self.ownerByteCount),
             let operation = head == nil ? dialect.operation(of: request) : head?.operation
         else { throw .malformed }
         return (request, operation)

@@ -54,7 +54,6 @@ package actor ISO8583Transport: LinkTransport {
     private let mac: LinkMAC?
     private var dialler: HostDialler
     private var dialect: Dialect { connector.dialect }
-    private var options: LinkOptions { parts.options }
     private var metrics: LinkMetrics { parts.metrics }
     /// The region's name, which the host gets as the station.
     private var station: String { parts.region }
@@ -146,7 +145,7 @@ package actor ISO8583Transport: LinkTransport {
         if case .up = phase, original.connection == connection {
             return dialect.hostRemembersReversals || original.isQuiet ? nil : .zero
         }
-        let rest = max(.zero, lastConnectionEnd + options.quietPeriod - loop.now)
+        let rest = max(.zero, lastConnectionEnd + parts.options.quietPeriod - loop.now)
         return rest == .zero && original.isQuiet ? nil : rest
     }
 
@@ -157,7 +156,7 @@ package actor ISO8583Transport: LinkTransport {
         var request: Message
         do {
             request = try connector.request(
-                message, acquirerID: options.acquirerID, number: card?.number,
+                message, acquirerID: parts.options.acquirerID, number: card?.number,
                 verificationCode: card?.verificationCode)
         } catch {
             if case .otherDialect = error {
@@ -175,7 +174,7 @@ package actor ISO8583Transport: LinkTransport {
         _ message: inout Message, subject: LinkSubject?, sendBy: MonotonicInstant
     ) async -> LinkReply {
         defer { message.wipe() }
-        if let refusal = await sign(&message) { return .notSent(refusal) }
+        if mac != nil, let refusal = await sign(&message) { return .notSent(refusal) }
         guard let stream = currentStream, stream.unsentByteCount < Self.unsentByteCountMax else {
             return .notSent(.refused)
         }
@@ -187,7 +186,7 @@ package actor ISO8583Transport: LinkTransport {
         guard now < sendBy else { return .notSent(.impossible) }
         guard parts.mayWrite() else { return .notSent(.elsewhere) }
         do {
-            try matcher.register(message, token: token, deadline: now + options.answerTimeout)
+            try matcher.register(message, token: token, deadline: now + parts.options.answerTimeout)
         } catch {
             return .notSent(.refused)
         }
@@ -197,7 +196,7 @@ package actor ISO8583Transport: LinkTransport {
             frame.reveal { stream.write($0) }
             // The connection has copied the frame, or owns it from here on.
             frame.wipe()
-            metrics.messageSent(link: options.name)
+            metrics.messageSent(link: parts.options.name)
             scheduleExpiry()
         }
     }
@@ -228,11 +227,8 @@ package actor ISO8583Transport: LinkTransport {
     }
 
     private func frame(_ message: Message, header: [UInt8]? = nil) -> Secret<[UInt8]>? {
-        guard var bytes = try? Codec.encode(message, specification: dialect.specification) else {
-            return nil
-        }
-        defer { for index in bytes.indices { bytes[index] = 0 } }
-        return (try? Frame.encode(bytes, dialect.frame, header: header)).map { Secret($0) }
+        Frame.encode(message, specification: dialect.specification, dialect.frame, header: header)
+            .map { Secret($0) }
     }
 
     /// Writes bytes that nothing answers.
@@ -318,8 +314,8 @@ package actor ISO8583Transport: LinkTransport {
         isKnown = true
         backoff.reset()
         dialler.signedOn()
-        metrics.linkIsUp(options.name, station, true)
-        parts.onNotice(.up(link: options.name, region: station))
+        metrics.linkIsUp(parts.options.name, station, true)
+        parts.onNotice(.up(link: parts.options.name, region: station))
         if dialect[.echo] != nil { scheduleEcho() }
     }
 
@@ -332,14 +328,14 @@ package actor ISO8583Transport: LinkTransport {
     private func control(_ operation: Dialect.Operation) async -> LinkReply {
         controlTrace = controlTrace % 999_999 + 1
         var facts: [Fact: String] = [.stan: "\(TraceNumber(controlTrace)!)", .station: station]
-        facts[.acquirerID] = options.acquirerID.map { "\($0)" }
+        facts[.acquirerID] = parts.options.acquirerID.map { "\($0)" }
         guard var message = try? dialect.message(operation, Facts(facts, time: loop.wallTime))
         else { return .notSent(.impossible) }
-        return await ask(&message, subject: nil, sendBy: loop.now + options.connectTimeout)
+        return await ask(&message, subject: nil, sendBy: loop.now + parts.options.connectTimeout)
     }
 
     private func report(_ fault: HostFault) {
-        let (link, reason) = (options.name, fault.reason)
+        let (link, reason) = (parts.options.name, fault.reason)
         guard let trouble = fault.trouble, let remedy = fault.remedy else {
             return parts.onNotice(.cannotConnect(link: link, region: station, reason: reason))
         }
@@ -367,7 +363,7 @@ package actor ISO8583Transport: LinkTransport {
 
     private func scheduleEcho() {
         echoTimer?.cancel()
-        echoTimer = loop.schedule(after: options.echoInterval) { [self] in
+        echoTimer = loop.schedule(after: parts.options.echoInterval) { [self] in
             onLoop { link in
                 guard case .up = link.phase else { return }
                 let connection = link.connectionNumber
@@ -390,7 +386,7 @@ package actor ISO8583Transport: LinkTransport {
     /// Leaves all messages of the ended connection unanswered.
     private func endConnection() {
         lastConnectionEnd = loop.now
-        metrics.linkIsUp(options.name, station, false)
+        metrics.linkIsUp(parts.options.name, station, false)
         for token in matcher.expireAll(now: loop.now) {
             resume(token, .unanswered(.connectionLost, connection: connection))
         }
@@ -405,7 +401,7 @@ package actor ISO8583Transport: LinkTransport {
             return tryNextAddress(after: fault, isFinal: fault.trouble != nil)
         }
         parts.onNotice(
-            .lost(link: options.name, region: station, reason: dialler.located(fault).reason))
+            .lost(link: parts.options.name, region: station, reason: dialler.located(fault).reason))
         if fault.trouble != nil { report(fault) }
         dialler.rewind()
         endConnection()
@@ -431,7 +427,7 @@ package actor ISO8583Transport: LinkTransport {
             }
         } catch {
             // An unreadable message cannot be answered, and nothing after it can be read.
-            metrics.protocolViolation(link: options.name)
+            metrics.protocolViolation(link: parts.options.name)
             end(HostFault("bytes came that are no message: \(error)"))
         }
     }
@@ -461,7 +457,7 @@ package actor ISO8583Transport: LinkTransport {
         case .wrong: what = "a wrong MAC"
         case .missing: what = "no MAC"
         }
-        metrics.wrongMACs(link: options.name, count: 1)
+        metrics.wrongMACs(link: parts.options.name, count: 1)
         let fault = HostFault("the host's \(arrival.message.type) has \(what)", .wrongMAC)
         if case .signingOn = phase, isCurrent(arrival.connection) { return end(fault) }
         messageTrouble = .wrongMAC
@@ -479,14 +475,15 @@ package actor ISO8583Transport: LinkTransport {
             let answer = connector.linkMessage(of: message, arrival.bytes)
             resume(token, .answered(answer, connection: connection))
         case .late(let token):
-            metrics.lateAnswer(link: options.name)
+            metrics.lateAnswer(link: parts.options.name)
             guard let subject = token.subject, dialect.mayHoldMoney(message) else { return }
             parts.onLateApproval(.remembered(subject))
         case .duplicate:
-            metrics.unmatchedAnswer(link: options.name)
+            metrics.unmatchedAnswer(link: parts.options.name)
         case .unknown:
-            metrics.unmatchedAnswer(link: options.name)
-            guard let approval = connector.unmatchedApproval(message, link: options.name) else {
+            metrics.unmatchedAnswer(link: parts.options.name)
+            guard let approval = connector.unmatchedApproval(message, link: parts.options.name)
+            else {
                 return
             }
             parts.onLateApproval(.unmatched(approval))
@@ -505,9 +502,11 @@ package actor ISO8583Transport: LinkTransport {
             let frame = frame(response, header: dialect.frame.header(answering: arrival.header))
         else { return }
         frame.reveal { write($0) }
-        if operation == .cutOver { parts.onNotice(.cutOver(link: options.name, region: station)) }
+        if operation == .cutOver {
+            parts.onNotice(.cutOver(link: parts.options.name, region: station))
+        }
         if operation == .keyChange {
-            parts.onNotice(.keyChangeDeclined(link: options.name, region: station))
+            parts.onNotice(.keyChangeDeclined(link: parts.options.name, region: station))
         }
         guard operation == .signOff else { return }
         // Time for the answer to leave, and for those of the host to arrive.

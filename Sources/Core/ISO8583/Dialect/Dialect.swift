@@ -109,6 +109,12 @@ public final class Dialect: Sendable {
         var composed: [(field: FieldNumber, elements: [SubfieldFormat.Element])] = []
         let entries = plan.entries
         for index in entries.indices {
+            if let constant = entries[index].constant {
+                let slot = MessageLayout.Slot(bytes.count, count: constant.count)
+                layout.set(entries[index].place.field, slot)
+                bytes += constant
+                continue
+            }
             let place = entries[index].place
             if isWhole || !entries[index].isOfOwner || entries[index].continuesCardNumber,
                 entries[index].value.write(facts, zone, room: place.room, to: &text)
@@ -127,7 +133,7 @@ public final class Dialect: Sendable {
                 elements = []
             }
         }
-        var message = Message(layout, in: (consume bytes)[...])
+        var message = Message(consume layout, in: (consume bytes)[...])
         for one in composed { try fields.set(one.field, to: one.elements, in: &message) }
         return message
     }

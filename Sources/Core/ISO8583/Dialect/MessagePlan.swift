@@ -1,5 +1,6 @@
-/// The message of one operation in a dialect, and the meaning of its answers.
-public struct MessagePlan: Sendable {
+/// The message of one operation in a dialect, and the meaning of its answers. A class, as each
+/// message and each answer looks its plan up.
+public final class MessagePlan: Sendable {
     public struct Entry: Hashable, Sendable {
         public let place: Place
         public let value: FieldValue
@@ -8,6 +9,8 @@ public struct MessagePlan: Sendable {
         /// Whether it is the card number before facts of the shard, as in a keyed track 2. The
         /// shard writes the rest, and the owner puts the number in front.
         public let continuesCardNumber: Bool
+        /// The padded value of a whole field that is always the same.
+        let constant: [UInt8]?
 
         /// Whether it may write a fact that is never shown.
         public var isSecret: Bool {
@@ -17,6 +20,9 @@ public struct MessagePlan: Sendable {
         public init(_ place: Place, _ value: FieldValue) {
             self.place = place
             self.value = value
+            var text = place.subfield == nil ? value.constant : nil
+            if text != nil, (try? place.fit(&text!)) == nil { text = nil }
+            constant = text
             isOfOwner = value.facts.contains(where: \.isOfOwner)
             guard case .pieces(let pieces) = value, pieces.first == .fact(.cardNumber),
                 place.definition.length != .fixed
