@@ -51,6 +51,7 @@ public struct BreakerFamily<Key: Hashable & Sendable>: Sendable {
 
     /// Decides whether a call may be made now. The child is asked first: its rejection uses none of
     /// the parent's probes. A call without a key has the parent alone.
+    @_specialize(where Key == UInt8)
     public mutating func admit(
         _ key: Key?, at now: MonotonicInstant, chance: UInt64
     ) -> (admission: Admission, moves: [Move]) {
@@ -78,6 +79,7 @@ public struct BreakerFamily<Key: Hashable & Sendable>: Sendable {
     }
 
     /// Returns a permit with the outcome of its call, for both breakers.
+    @_specialize(where Key == UInt8)
     public mutating func record(
         _ permit: Permit, _ outcome: CallOutcome, at now: MonotonicInstant, chance: UInt64
     ) -> [Move] {

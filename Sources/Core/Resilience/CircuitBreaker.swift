@@ -106,6 +106,7 @@ public struct CircuitBreaker: Sendable {
 
     /// True when a call might be admitted now; changes nothing.
     public func mayAdmit(at now: MonotonicInstant) -> Bool {
+        if case .closed(_, isRecovering: false) = state { return true }
         var trial = self
         switch trial.admit(at: now, chance: 0).admission {
         case .allowed: return true

@@ -63,7 +63,7 @@ package actor LinkDirectory: LoopActor {
     }
 
     package nonisolated var hasRegionalMethods: Bool {
-        parts.options.contains { $0.methods.contains { $0.rules != nil } }
+        parts.links.contains { $0.options.methods.contains { $0.rules != nil } }
     }
 
     /// Whether a link of the mode is reached over HTTPS, in whatever state.
@@ -134,6 +134,10 @@ package actor LinkDirectory: LoopActor {
     /// one. Nil before they exist. Loop only.
     package nonisolated func links(of shard: GroupID) -> RegionLinks? {
         onLoop { directory in
+            // With only this node's region there is no choice.
+            if directory.regions.count == 1, directory.regions[0].region == directory.ownRegion {
+                return directory.regions[0]
+            }
             let home = directory.home(shard)
             return directory.regions.first { $0.region == home }
                 ?? directory.regions.first { $0.region == directory.ownRegion }

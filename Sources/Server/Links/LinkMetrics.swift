@@ -4,7 +4,7 @@ import Resilience
 package import Telemetry
 
 /// The metrics of links, as their owner, their transports and their senders count them.
-package struct LinkMetrics: Sendable {
+package final class LinkMetrics: Sendable {
     private let messages: MetricRegistry.Counter
     private let lateAnswers: MetricRegistry.Counter
     private let unmatchedAnswers: MetricRegistry.Counter

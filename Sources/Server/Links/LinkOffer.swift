@@ -80,16 +80,17 @@ package struct LinkOffer: Sendable {
 extension LinkParts {
     func offer(to merchant: MerchantID, isLive: Bool) -> LinkOffer {
         var offer = LinkOffer(isLive: isLive)
-        for link in options where link.isLive == isLive {
+        for link in links where link.options.isLive == isLive {
             // Such a link serves only the merchants that have an account at its processor.
-            if link.payee == .merchant,
-                credentials.credential(of: link.name, merchant: merchant) == nil
+            if link.options.payee == .merchant,
+                credentials.credential(of: link.options.name, merchant: merchant) == nil
             {
                 continue
             }
-            let abilities = connectors[link.connector].connector.abilities
-            if !offer.methods.contains(.sepaDebit) { offer.creditor = link.creditor }
-            offer.add(abilities, takesCardNumbers: link.takesCardNumbers, methods: link.methods)
+            if !offer.methods.contains(.sepaDebit) { offer.creditor = link.options.creditor }
+            offer.add(
+                link.abilities, takesCardNumbers: link.options.takesCardNumbers,
+                methods: link.options.methods)
         }
         return offer
     }

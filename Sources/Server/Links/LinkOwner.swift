@@ -17,13 +17,31 @@ import Vault
 
 /// Writes the messages of the region's shards.
 package actor LinkOwner: LoopActor {
-    struct Link: Sendable {
+    private final class Link {
         let name: String
-        let isLive: Bool
-        let webKind: String?
+        let configured: ConfiguredLink
+        /// The registered one, whatever the link's dialect.
         let connector: any Connector
         let transport: any LinkTransport
-        let breaker: BreakerActor
+        let breakers: LinkBreakers
+        /// Operators' last decision.
+        var record: LinkRecord
+        /// Requests in flight.
+        var requestCount = 0
+
+        init(
+            _ configured: ConfiguredLink, connector: any Connector, transport: any LinkTransport,
+            _ parts: LinkParts
+        ) {
+            name = configured.options.name
+            self.configured = configured
+            self.connector = connector
+            self.transport = transport
+            breakers = LinkBreakers(
+                link: name, loop: parts.loop, random: parts.random, metrics: parts.metrics,
+                onNotice: parts.onNotice)
+            record = LinkRegister()[name]
+        }
     }
 
     nonisolated let term: Term
@@ -34,7 +52,7 @@ package actor LinkOwner: LoopActor {
         loop.asUnownedSerialExecutor()
     }
 
-    private nonisolated let links: [Link]
+    private let links: [Link]
     private let cards: any CardOpener
     private let metrics: LinkMetrics
     private let sealing: OwnerSealing
@@ -46,13 +64,12 @@ package actor LinkOwner: LoopActor {
     private let onOwned: @Sendable (String, Term?) -> Void
     private var hasBegun = false
     private var isOver = false
-    private var register = LinkRegister()
-    /// Requests in flight, by link.
-    private var requestCounts: [String: Int] = [:]
-    /// The same by sender, without zeros.
-    private var senderCounts: [LinkFence: Int] = [:]
+    /// Requests in flight by sender, without zeros. Few shards have any at a time.
+    private var senderCounts: [(fence: LinkFence, count: Int)] = []
     /// The newest term of each shard that has sent a message.
     private var fences: [GroupID: Term] = [:]
+    /// The last one that was admitted, which is the newest of its shard.
+    private var lastFence: LinkFence?
 
     /// The shards of a cluster, and the checks of links.
     private static let fenceCountMax = Slot.count + 1
@@ -78,22 +95,16 @@ package actor LinkOwner: LoopActor {
             hasPolicy && host.clusterVersion.supports(.routing)
         }
         let fence = LinkFence(group: host.group, term: term)
-        links = parts.options.map { options in
-            let entry = parts.connectors[options.connector]
+        links = parts.links.map { configured in
+            let entry = parts.connectors[configured.options.connector]
             let transport = entry.makeTransport(
                 TransportParts(
-                    options: options, region: region, owner: fence, loop: parts.loop,
+                    options: configured.options, region: region, owner: fence, loop: parts.loop,
                     network: parts.network, random: parts.random, metrics: parts.metrics,
                     credentials: parts.credentials, mayWrite: { lease.isHeld },
                     onNotice: parts.onNotice,
                     onLateApproval: parts.onLateApproval, folders: parts.folders))
-            return Link(
-                name: options.name, isLive: options.isLive, webKind: options.webKind,
-                connector: entry.connector,
-                transport: transport,
-                breaker: BreakerActor(
-                    link: options.name, loop: parts.loop, random: parts.random,
-                    metrics: parts.metrics, onNotice: parts.onNotice))
+            return Link(configured, connector: entry.connector, transport: transport, parts)
         }
     }
 
@@ -124,24 +135,28 @@ package actor LinkOwner: LoopActor {
 
     /// Messages in flight, on all links. Loop only.
     nonisolated var inFlightCount: Int {
-        links.reduce(0) { sum, link in sum + link.transport.inFlightCountOnLoop }
+        onLoop { $0.links.reduce(0) { sum, link in sum + link.transport.inFlightCountOnLoop } }
     }
 
     // MARK: Operators' decisions
 
     /// Adopts the decisions in the shard's log.
     func take(_ register: LinkRegister) {
-        self.register = register
-        for link in links { noteIfEmpty(link.name) }
+        for link in links {
+            link.record = register[link.name]
+            noteIfEmpty(link)
+        }
     }
 
-    private func noteIfEmpty(_ name: String) {
-        let record = register[name]
-        guard record.standing == .draining, requestCounts[name, default: 0] == 0 else { return }
-        onEmptied(name, record.epoch)
+    private func noteIfEmpty(_ link: Link) {
+        guard link.record.standing == .draining, link.requestCount == 0 else { return }
+        onEmptied(link.name, link.record.epoch)
     }
 
-    nonisolated func hasLink(_ name: String) -> Bool { links.contains { $0.name == name } }
+    /// Loop only.
+    nonisolated func hasLink(_ name: String) -> Bool {
+        onLoop { $0.links.contains { $0.name == name } }
+    }
 
     // MARK: Reports
 
@@ -150,15 +165,28 @@ package actor LinkOwner: LoopActor {
 
     private var currentStatuses: [LinkStatus] {
         links.map { link in
-            let record = register[link.name]
-            return LinkStatus(
-                name: link.name, isLive: link.isLive,
-                connection: link.transport.stateOnLoop,
-                breaker: link.breaker.onLoop { $0.stateName },
-                mayAdmit: link.breaker.onLoop { $0.mayAdmit }, standing: record.standing,
-                epoch: record.epoch, inFlightCount: link.transport.inFlightCountOnLoop,
-                shutKinds: link.breaker.onLoop { $0.shutKinds }, webKind: link.webKind,
+            LinkStatus(
+                name: link.name, isLive: link.configured.options.isLive,
+                connection: link.transport.stateOnLoop, breaker: link.breakers.stateName,
+                mayAdmit: link.breakers.mayAdmit, standing: link.record.standing,
+                epoch: link.record.epoch, inFlightCount: link.transport.inFlightCountOnLoop,
+                shutKinds: link.breakers.shutKinds, webKind: link.configured.webKind,
                 trouble: link.transport.onLoop { $0.trouble })
+        }
+    }
+
+    /// The choice among the present statuses, without building them. Loop only.
+    nonisolated func choice(isLive: Bool, where fits: @Sendable (ConfiguredLink) -> Bool)
+        -> LinkChoice
+    {
+        onLoop { owner in
+            for link in owner.links where link.configured.options.isLive == isLive {
+                guard link.record.standing == .open, link.breakers.mayAdmit, fits(link.configured),
+                    let choice = LinkChoice(link.name, link.transport.stateOnLoop)
+                else { continue }
+                return choice
+            }
+            return .none
         }
     }
 
@@ -222,12 +250,10 @@ package actor LinkOwner: LoopActor {
         }
         switch order.kind {
         case .request(let request):
-            requestCounts[link.name, default: 0] += 1
-            senderCounts[order.fence, default: 0] += 1
+            count(1, at: link, of: order.fence)
             let reply = await ask(request, of: order, link, sendBy: sendBy)
-            senderCounts[order.fence] = senderCounts[order.fence].flatMap { $0 > 1 ? $0 - 1 : nil }
-            requestCounts[link.name, default: 1] -= 1
-            noteIfEmpty(link.name)
+            count(-1, at: link, of: order.fence)
+            noteIfEmpty(link)
             return reply
         case .advice(let original, let card):
             if let original, let rest = await link.transport.timeToWait(behind: original) {
@@ -236,6 +262,16 @@ package actor LinkOwner: LoopActor {
             return await write(
                 order.message, card, code: nil, subject: nil, link, sendBy: sendBy)
         }
+    }
+
+    /// Changes the numbers of requests in flight.
+    private func count(_ change: Int, at link: Link, of sender: LinkFence) {
+        link.requestCount += change
+        guard let place = senderCounts.firstIndex(where: { $0.fence == sender }) else {
+            return senderCounts.append((sender, change))
+        }
+        senderCounts[place].count += change
+        if senderCounts[place].count == 0 { senderCounts.remove(at: place) }
     }
 
     /// Writes a call about a processor's books. It moves no money, so it needs no fence, and a
@@ -249,21 +285,23 @@ package actor LinkOwner: LoopActor {
     /// Rejects a shard's older leaders from now on. True once no request of theirs can be written.
     func raise(_ fence: LinkFence) -> Bool {
         guard lease.isHeld, admits(fence) else { return false }
-        let hasOlder = senderCounts.keys.contains {
-            $0.group == fence.group && $0.term < fence.term
+        let hasOlder = senderCounts.contains {
+            $0.fence.group == fence.group && $0.fence.term < fence.term
         }
         guard hasOlder else { return true }
         return !links.contains { link in
-            requestCounts[link.name, default: 0] > 0 && link.transport.onLoop { $0.mayHoldBack }
+            link.requestCount > 0 && link.transport.onLoop { $0.mayHoldBack }
         }
     }
 
     /// Rejects a shard's older leader once the newer one was heard.
     private func admits(_ fence: LinkFence) -> Bool {
+        if fence == lastFence { return true }
         let newest = fences[fence.group]
         guard newest != nil || fences.count < Self.fenceCountMax else { return false }
         if let newest, fence.term < newest { return false }
         fences[fence.group] = fence.term
+        lastFence = fence
         return true
     }
 
@@ -277,18 +315,17 @@ package actor LinkOwner: LoopActor {
             guard admits(order.fence) else { return .notSent(.refused) }
         }
         guard !isOver else { return .notSent(.elsewhere) }
-        let takesAttempts = register[link.name].standing == .open
+        let takesAttempts = link.record.standing == .open
         guard takesAttempts || request.followsAuthorization,
             link.transport.stateOnLoop == .up
         else { return .notSent(.refused) }
-        let permit = await link.breaker.admit(watchesKinds() ? request.paymentKind : nil)
-        guard permit.isAllowed else { return .notSent(.refused) }
+        guard let permit = link.breakers.admit(watchesKinds() ? request.paymentKind : nil) else {
+            return .notSent(.refused)
+        }
         let reply = await write(
             message, request.card, code: request.code, subject: request.subject, link,
             sendBy: sendBy)
-        link.breaker.onLoop {
-            $0.record(permit, reply) { link.transport.outcome(of: $0, to: message) }
-        }
+        link.breakers.record(permit, reply) { link.transport.outcome(of: $0, to: message) }
         return reply
     }
 

@@ -4,9 +4,11 @@ package import Primitives
 package import Routing
 
 /// The parts that a node's links are built from.
-package struct LinkParts: Sendable {
+package final class LinkParts: Sendable {
     /// In order of preference.
     let options: [LinkOptions]
+    /// One for each of `options`.
+    let links: [ConfiguredLink]
     let connectors: ConnectorRegistry
     let routing: RoutingSettings?
     let cards: any CardOpener
@@ -30,6 +32,7 @@ package struct LinkParts: Sendable {
         onLateApproval: @escaping @Sendable (LateApproval) -> Void
     ) {
         self.options = options
+        links = options.map { ConfiguredLink($0, connectors) }
         self.connectors = connectors
         self.routing = routing
         self.cards = cards
@@ -44,12 +47,14 @@ package struct LinkParts: Sendable {
         self.onLateApproval = onLateApproval
     }
 
-    /// A link that only its owner's file names has the first connector.
     func hasProcessor(isLive: Bool) -> Bool {
-        options.contains { ($0.web != nil || $0.creditor != nil) && $0.isLive == isLive }
+        links.contains { $0.options.isLive == isLive && ($0.isWeb || $0.options.creditor != nil) }
     }
 
+    func link(named name: String) -> ConfiguredLink? { links.first { $0.options.name == name } }
+
+    /// A link that only its owner's file names has the first connector.
     func connector(of link: String) -> any Connector {
-        options.first { $0.name == link }.map(connectors.connector) ?? connectors[nil].connector
+        self.link(named: link)?.connector ?? connectors[nil].connector
     }
 }

@@ -82,20 +82,21 @@ package enum LinkChoice: Hashable, Sendable {
         _ links: [LinkStatus], isLive: Bool, where fits: (LinkStatus) -> Bool = { _ in true }
     ) {
         for link in links where link.isLive == isLive && link.mayAdmit && link.standing == .open {
-            guard fits(link) else { continue }
-            switch link.connection {
-            case .up:
-                self = .link(link.name)
-                return
-            case .opening:
-                // Its owner is new: that is no reason to choose another link.
-                self = .unknown
-                return
-            case .down:
-                continue
-            }
+            guard fits(link), let choice = LinkChoice(link.name, link.connection) else { continue }
+            self = choice
+            return
         }
         self = .none
+    }
+
+    /// The choice of a link that fits and admits attempts; nil where the next one is tried.
+    init?(_ name: String, _ connection: LinkStatus.Connection) {
+        switch connection {
+        case .up: self = .link(name)
+        // Its owner is new: that is no reason to choose another link.
+        case .opening: self = .unknown
+        case .down: return nil
+        }
     }
 }
 

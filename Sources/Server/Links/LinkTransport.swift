@@ -88,7 +88,7 @@ package struct LinkFolders: Sendable {
 }
 
 /// The parts that a link's owner gives to a transport.
-package struct TransportParts: Sendable {
+package final class TransportParts: Sendable {
     package let options: LinkOptions
     package let region: String
     /// The owner's group and term, which begin each `LinkConnection`.

@@ -42,7 +42,7 @@ extension RegionLinks {
     ) async -> (reply: LinkReply, owner: Term?) {
         let fence = order.fence
         while loop.now < sendBy, maySend() {
-            let owner = await current()
+            let owner = serving.hasBegun ? serving.server : await current()
             if owner == nil, !hasFreshClock { await refresh() }
             if let sender, let term = owner?.term ?? known?.report.term,
                 confirmed[fence.group].map({ $0 != (fence.term, term) }) ?? true

@@ -217,6 +217,13 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     /// The links by the owner's report, if it is recent; nil otherwise. Loop only.
     package nonisolated var statuses: [LinkStatus]? { onLoop { $0.currentStatuses() } }
 
+    /// The owner, if it is on this node and has begun. Counts as a use of the links.
+    func useLocalOwner() -> LinkOwner? {
+        guard serving.hasBegun, let owner = serving.server else { return nil }
+        usedAt = loop.now
+        return owner
+    }
+
     private func currentStatuses() -> [LinkStatus]? {
         let wasUsed = isUsed
         usedAt = loop.now
@@ -282,9 +289,12 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         return false
     }
 
-    /// The settings of a link in this node's file.
+    /// A link in this node's file.
+    package nonisolated func link(named name: String) -> ConfiguredLink? { parts.link(named: name) }
+
+    /// A copy of its settings.
     package nonisolated func options(of link: String) -> LinkOptions? {
-        parts.options.first { $0.name == link }
+        parts.link(named: link)?.options
     }
 
     package nonisolated func connector(of link: String) -> any Connector {
@@ -293,11 +303,11 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
 
     /// The time in which a written message may still arrive.
     package nonisolated func quietPeriod(of link: String) -> Duration {
-        options(of: link)?.quietPeriod ?? .zero
+        parts.link(named: link)?.options.quietPeriod ?? .zero
     }
 
     /// The answer timeout of the slowest link.
     nonisolated var answerTimeoutMax: Duration {
-        parts.options.map(\.answerTimeout).max() ?? .zero
+        parts.links.reduce(.zero) { max($0, $1.options.answerTimeout) }
     }
 }

@@ -55,6 +55,7 @@ package struct LinkChooser {
 
     /// Without a policy only links that lack the card, an identity or STANs are worth a record.
     private func route(to link: String, skipping needs: LinkNeeds) -> Route? {
+        guard !needs.obstacles.isEmpty || !needs.custody.hasNumber else { return nil }
         var standings = obstacles(in: needs)
         for other in links?.linksWithoutCard(for: needs) ?? [] { standings[other] = .cardElsewhere }
         let skipped = standings.sorted { $0.key < $1.key }
@@ -175,7 +176,8 @@ package struct LinkChooser {
     ) -> LinkNeeds {
         LinkNeeds(
             of: merchant, isLive: isLive, method: method, custody: custody, challenge: challenge,
-            obstacles: method.rules == nil ? traces.obstacles(of: merchant) : [:])
+            obstacles: method == .card || method.rules == nil ? traces.obstacles(of: merchant) : [:]
+        )
     }
 
     /// The attempt that a command may start.

@@ -42,14 +42,15 @@ package struct LinkNeeds: Sendable {
     fileprivate var hasCard: Bool { method == .card }
 
     /// Whether a link is sent the card's reference in place of its number.
-    fileprivate func usesReference(at link: LinkOptions?) -> Bool {
-        guard let link, link.web != nil else { return false }
-        return custody.isKept(at: link.name, payee: link.payee)
+    fileprivate func usesReference(at link: ConfiguredLink?) -> Bool {
+        guard let link, link.isWeb else { return false }
+        return custody.isKept(at: link.options.name, payee: link.options.payee)
     }
 
     /// Whether a link is of the mode and has the method. Other links are no candidates.
-    func concerns(_ link: LinkOptions) -> Bool {
-        link.isLive == isLive && link.methods.contains(method == .processorPage ? .card : method)
+    func concerns(_ link: ConfiguredLink) -> Bool {
+        link.options.isLive == isLive
+            && link.options.methods.contains(method == .processorPage ? .card : method)
     }
 }
 
@@ -57,40 +58,42 @@ extension RegionLinks {
     /// Why a link cannot meet these needs, whatever its state; nil when it can.
     ///
     /// - Parameter link: nil for an ISO 8583 link that only its owner's file names.
-    func obstacle(of link: LinkOptions?, to needs: LinkNeeds) -> Route.Standing? {
+    nonisolated func obstacle(of link: ConfiguredLink?, to needs: LinkNeeds) -> Route.Standing? {
         guard link.map(needs.concerns) ?? (needs.method.rules == nil) else { return .unfit }
         let usesReference = needs.usesReference(at: link)
         guard needs.custody.hasNumber || usesReference else { return .cardElsewhere }
-        if needs.permitted?.contains(link?.name ?? "") == false { return .forbidden }
-        if let link, let standing = needs.obstacles[link.name] { return standing }
-        guard link?.connector != nil || !needs.hasCard || needs.challenge else { return nil }
-        let abilities = parts.connectors[link?.connector].connector.abilities
+        if needs.permitted?.contains(link?.options.name ?? "") == false { return .forbidden }
+        if let link, let standing = needs.obstacles[link.options.name] { return standing }
+        guard link?.options.connector != nil || !needs.hasCard || needs.challenge else {
+            return nil
+        }
+        let abilities = link?.abilities ?? parts.connectors[nil].connector.abilities
         // An older node can read none of the reasons.
         guard node.version.supports(.processors) else {
-            return link?.web == nil && needs.hasCard && !needs.challenge ? nil : .unfit
+            return link?.isWeb != true && needs.hasCard && !needs.challenge ? nil : .unfit
         }
         if needs.method == .processorPage, !abilities.hostsPage { return .noPage }
-        if needs.hasCard, needs.isLive, !usesReference, link?.takesCardNumbers == false {
+        if needs.hasCard, needs.isLive, !usesReference, link?.options.takesCardNumbers == false {
             return .noCardNumbers
         }
         if needs.challenge, !abilities.challenges { return .noChallenge }
-        guard let link, link.web != nil else { return nil }
-        let merchant = link.payee == .merchant ? needs.merchant : nil
-        let credential = parts.credentials.credential(of: link.name, merchant: merchant)
+        guard let link, link.isWeb else { return nil }
+        let merchant = link.options.payee == .merchant ? needs.merchant : nil
+        let credential = parts.credentials.credential(of: link.options.name, merchant: merchant)
         return credential == nil ? .noCredential : nil
     }
 
     /// The links of the mode that lack a card which a processor keeps.
     package nonisolated func linksWithoutCard(for needs: LinkNeeds) -> [String] {
         guard !needs.custody.hasNumber else { return [] }
-        return parts.options.filter { needs.concerns($0) && !needs.usesReference(at: $0) }
-            .map(\.name)
+        return parts.links.filter { needs.concerns($0) && !needs.usesReference(at: $0) }
+            .map(\.options.name)
     }
 
     /// Whether this node's file gives a link the connector that its owner has. If not, this node
     /// cannot make the link's messages.
     nonisolated func knows(_ status: LinkStatus) -> Bool {
-        status.webKind == parts.options.first { $0.name == status.name }?.webKind
+        status.webKind == link(named: status.name)?.webKind
     }
 
     /// Whether the owner has reported its links, and none of them can meet these needs until an
@@ -98,7 +101,7 @@ extension RegionLinks {
     package func cannotMeet(_ needs: LinkNeeds) -> Bool {
         statuses?.allSatisfy { status in
             status.isLive != needs.isLive
-                || knows(status) && obstacle(of: options(of: status.name), to: needs) != nil
+                || knows(status) && obstacle(of: link(named: status.name), to: needs) != nil
         } ?? false
     }
 
@@ -117,12 +120,15 @@ extension RegionLinks {
 
     /// The first link that can take a new attempt, as far as this node knows.
     package func choice(for needs: LinkNeeds) -> LinkChoice {
-        statuses.map { choice(among: $0, for: needs) } ?? .unknown
+        guard let owner = useLocalOwner() else {
+            return statuses.map { choice(among: $0, for: needs) } ?? .unknown
+        }
+        return owner.choice(isLive: needs.isLive) { obstacle(of: $0, to: needs) == nil }
     }
 
     func choice(among statuses: [LinkStatus], for needs: LinkNeeds) -> LinkChoice {
         LinkChoice(statuses, isLive: needs.isLive) { status in
-            knows(status) && obstacle(of: options(of: status.name), to: needs) == nil
+            knows(status) && obstacle(of: link(named: status.name), to: needs) == nil
         }
     }
 }

@@ -20,11 +20,12 @@ extension RegionLinks {
         else { return nil }
         let amount = payment.terms.amount
         let fitting = standings
-        for (place, link) in parts.options.enumerated() where standings[place] != nil {
-            if tried.contains(link.name) {
+        for (place, link) in parts.links.enumerated() where standings[place] != nil {
+            if tried.contains(link.options.name) {
                 standings[place] = .tried
             } else if standings[place] == .usable,
-                (try? link.currencies.scale(of: amount.currency).units(of: amount.minorUnits))
+                (try? link.options.currencies.scale(of: amount.currency).units(
+                    of: amount.minorUnits))
                     == nil
             {
                 standings[place] = .unfit
@@ -56,7 +57,7 @@ extension RegionLinks {
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ kind: PaymentKind, needs: LinkNeeds
     ) -> Bool {
         guard let settings = parts.routing, let router = routing?.router else { return false }
-        let standings = parts.options.map { link in
+        let standings = parts.links.map { link in
             needs.concerns(link) ? obstacle(of: link, to: needs) ?? .usable : nil
         }
         let request = RoutingRequest(payment, method, kind, jurisdiction: settings.jurisdiction)
@@ -75,10 +76,10 @@ extension RegionLinks {
     /// One for each link of this node's file; nil while the links' state is unknown.
     private func standings(for needs: LinkNeeds, _ kind: PaymentKind?) -> [Route.Standing?]? {
         guard let statuses, choice(among: statuses, for: needs) != .unknown else { return nil }
-        return parts.options.map { link in
+        return parts.links.map { link in
             guard needs.concerns(link) else { return nil }
             return obstacle(of: link, to: needs)
-                ?? statuses.first { $0.name == link.name && $0.webKind == link.webKind }?
+                ?? statuses.first { $0.name == link.options.name && $0.webKind == link.webKind }?
                 .routeStanding(for: kind) ?? .down
         }
     }
@@ -153,7 +154,8 @@ extension RegionLinks {
     }
 
     package func began(_ attempt: Attempt, of payment: Payment) {
-        guard !attempt.start.isFallback, attempt.method.instrument.regional == nil else { return }
+        guard routing != nil, !attempt.start.isFallback, attempt.method.instrument.regional == nil
+        else { return }
         let segment = segment(attempt, of: payment)
         routing?.router.began(segment, link: attempt.trace.link, at: loop.now)
         routing?.budget.recordCall(at: loop.now)
@@ -163,7 +165,7 @@ extension RegionLinks {
         _ attempt: Attempt, of payment: Payment, with result: PaymentCommand, after time: Duration
     ) {
         // Payers decide those later, so an answer says nothing about a link's approvals.
-        guard attempt.method.instrument.regional == nil else { return }
+        guard routing != nil, attempt.method.instrument.regional == nil else { return }
         let outcome: Router.Outcome
         switch result {
         case .answered(_, .approved):

@@ -6,17 +6,16 @@ import Resilience
 
 /// The circuit breakers of a link, for new attempts: one for the link, and one for each kind.
 /// Messages that follow an authorization go to its acquirer whatever their state.
-actor BreakerActor: LoopActor {
-    nonisolated let loop: any NodeLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
-        loop.asUnownedSerialExecutor()
-    }
+final class LinkBreakers {
+    /// By the raw value of the `PaymentKind`, for which the family's code is specialized.
+    typealias Family = BreakerFamily<UInt8>
 
+    private let loop: any NodeLoop
     private let link: String
     private let random: any RandomSource
     private let metrics: LinkMetrics
     private let onNotice: @Sendable (LinkNotice) -> Void
-    private var breakers: BreakerFamily<PaymentKind>
+    private var breakers: Family
 
     init(
         link: String, loop: any NodeLoop, random: any RandomSource, metrics: LinkMetrics,
@@ -30,12 +29,6 @@ actor BreakerActor: LoopActor {
         breakers = BreakerFamily(parent: .link, child: .kind, at: loop.now)
     }
 
-    /// The permission for an attempt, with the token that records its outcome.
-    struct Permit: Sendable {
-        let token: BreakerFamily<PaymentKind>.Permit?
-        var isAllowed: Bool { token != nil }
-    }
-
     /// False while the breaker admits nothing: no payment is started on this link then.
     var mayAdmit: Bool { breakers.parent.mayAdmit(at: loop.now) }
 
@@ -44,25 +37,27 @@ actor BreakerActor: LoopActor {
     var shutKinds: [PaymentKind] {
         guard breakers.hasChildren else { return [] }
         return PaymentKind.allCases.filter { kind in
-            guard let child = breakers.child(kind), child.stateName != .closed else { return false }
+            guard let child = breakers.child(kind.rawValue), child.stateName != .closed else {
+                return false
+            }
             return !child.mayAdmit(at: loop.now)
         }
     }
 
-    /// Without a kind only the link's breaker decides.
-    func admit(_ kind: PaymentKind?) -> Permit {
-        let (admission, moves) = breakers.admit(kind, at: loop.now, chance: random.next())
+    /// Nil when no attempt may be made. Without a kind only the link's breaker decides.
+    func admit(_ kind: PaymentKind?) -> Family.Permit? {
+        let (admission, moves) = breakers.admit(kind?.rawValue, at: loop.now, chance: random.next())
         tell(moves)
         switch admission {
-        case .allowed(let token): return Permit(token: token)
-        case .rejected: return Permit(token: nil)
+        case .allowed(let token): return token
+        case .rejected: return nil
         }
     }
 
     /// Declines are no failures of the link, nor are attempts that were never sent.
-    func record(_ permit: Permit, _ reply: LinkReply, judging judge: (LinkMessage) -> CallOutcome?)
-    {
-        guard let token = permit.token else { return }
+    func record(
+        _ token: Family.Permit, _ reply: LinkReply, judging judge: (LinkMessage) -> CallOutcome?
+    ) {
         let outcome: CallOutcome
         switch reply {
         case .answered(let answer, _):
@@ -76,9 +71,10 @@ actor BreakerActor: LoopActor {
         tell(breakers.record(token, outcome, at: loop.now, chance: random.next()))
     }
 
-    private func tell(_ moves: [BreakerFamily<PaymentKind>.Move]) {
+    private func tell(_ moves: [Family.Move]) {
         for move in moves {
-            let name = move.key.map { "\(link)/\($0.name)" } ?? link
+            let name =
+                move.key.flatMap { PaymentKind(rawValue: $0) }.map { "\(link)/\($0.name)" } ?? link
             metrics.breakerMoved(link: name, move.transition)
             onNotice(.breakerMoved(link: name, to: move.transition.to))
         }
