@@ -409,7 +409,7 @@ let simulation = layer(
             "Acquirer",
             [
                 "BackOffice", "Clearing", "Dialects", "Environment", "ISO8583", "MAC", "Payments",
-                "Primitives", grdb,
+                "Primitives", grdb, sqlite,
             ]),
         room("Chaos", ["ConfigText", "Primitives"]),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),

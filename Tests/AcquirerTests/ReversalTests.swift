@@ -22,6 +22,16 @@ struct ReversalTests {
         #expect(host.transactions.count == 1)
     }
 
+    @Test("References with the same hash are told apart")
+    func sameHash() {
+        var host = AcquirerInstance()
+        let first = Messages.request(amount: 100, reference: "1A")
+        #expect(host.code(first) == "00")
+        #expect(host.code(Messages.request(amount: 200, reference: "0l")) == "00")
+        #expect(host.code(Messages.reversal(of: first, trace: 2)) == "00")
+        #expect(host.transactions.map(\.state) == [.reversed, .approved])
+    }
+
     @Test("A sale that is reversed is captured no more")
     func sale() {
         var host = AcquirerInstance()

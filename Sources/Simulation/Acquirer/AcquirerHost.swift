@@ -283,7 +283,8 @@ extension AcquirerHost {
                     action = .close
                     continue
                 }
-                let answer = Array(repeatElement(frame, count: delivery.copyCount).joined())
+                var answer = frame
+                for _ in 1..<max(delivery.copyCount, 1) { answer += frame }
                 if delivery.keepsOrder {
                     action = .write(answer)
                     dueAt = dueAt + .milliseconds(delivery.afterMilliseconds)

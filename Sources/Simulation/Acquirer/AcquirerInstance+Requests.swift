@@ -90,8 +90,11 @@ extension AcquirerInstance {
     /// is no number of at least twelve digits.
     func maskedNumber(of message: Message) -> String? {
         guard let number = message[.primaryAccountNumber], number.count >= 12 else { return nil }
-        let stars = String(repeating: "*", count: number.count - 10)
-        return String(decoding: number.prefix(6), as: UTF8.self) + stars
-            + String(decoding: number.suffix(4), as: UTF8.self)
+        return String(unsafeUninitializedCapacity: number.count) { text in
+            for (place, digit) in number.enumerated() {
+                text[place] = place < 6 || place >= number.count - 4 ? digit : UInt8(ascii: "*")
+            }
+            return number.count
+        }
     }
 }

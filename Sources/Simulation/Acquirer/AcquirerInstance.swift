@@ -114,12 +114,14 @@ public struct AcquirerInstance: Sendable {
     public mutating func onMessage(
         _ message: Message, from session: SessionID, at now: Timestamp
     ) -> [Directive] {
-        let received = Directive.log(MessageLogEntry(.received, message, at: now))
-        guard isAnswerable(message) else { return [received, .close(session)] }
+        var directives: [Directive] = []
+        // The two lines of the log, the transaction and the answer.
+        directives.reserveCapacity(4)
+        directives.append(.log(MessageLogEntry(.received, message, at: now)))
+        guard isAnswerable(message) else { return directives + [.close(session)] }
         stations.heard(session, at: now)
         let groups = MessageGroup.groups(of: message.type)
-        if control.takesDisconnectBefore(groups) { return [received, .close(session)] }
-        var directives = [received]
+        if control.takesDisconnectBefore(groups) { return directives + [.close(session)] }
         let answer = decide(message, from: session, at: now, groups, &directives)
         let (delivery, copyCount) = control.takeDelivery(groups)
         respond(answer, to: message, from: session, at: now, delivery, copyCount, &directives)
@@ -242,11 +244,11 @@ public struct AcquirerInstance: Sendable {
             response.set(.additionalResponseData, text: verification.rawValue)
         }
         if answer.isDeferred { response.set(.additionalResponseData, text: "PENDING") }
-        let sent = Directive.log(MessageLogEntry(.sent, response, at: now))
         func send(keepsOrder: Bool, _ milliseconds: Int64) {
             let how = Directive.Delivery(
                 keepsOrder: keepsOrder, afterMilliseconds: milliseconds, copyCount: copyCount)
-            directives += [sent, .answer(response, to: session, how)]
+            directives.append(.log(MessageLogEntry(.sent, response, at: now)))
+            directives.append(.answer(response, to: session, how))
         }
         switch delivery {
         case .inOrder(let milliseconds): send(keepsOrder: true, milliseconds)

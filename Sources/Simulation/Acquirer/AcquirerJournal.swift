@@ -42,13 +42,15 @@ public final class AcquirerJournal: Sendable {
     /// Writes all of the batch, or nothing.
     public func append(_ batch: JournalBatch) throws(AcquirerJournalError) {
         do {
-            try queue.write { database in
-                for transaction in batch.transactions {
-                    try AcquirerJournalRows.write(transaction, database)
-                }
-                for advice in batch.advices { try AcquirerJournalRows.write(advice, database) }
+            try queue.writeWithoutTransaction { database in
+                // GRDB's own transactions compile these two statements each time.
+                try database.cachedStatement(sql: "BEGIN IMMEDIATE").execute()
+                defer { if database.isInsideTransaction { try? database.rollback() } }
+                try AcquirerJournalRows.write(batch.transactions, database)
+                try AcquirerJournalRows.write(batch.advices, database)
                 try AcquirerJournalRows.write(hostReferences: batch.hostReferences, database)
-                for entry in batch.messages { try AcquirerJournalRows.write(entry, database) }
+                try AcquirerJournalRows.write(batch.messages, database)
+                try database.cachedStatement(sql: "COMMIT").execute()
             }
         } catch {
             throw AcquirerJournalError(error, during: "commit to the journal")

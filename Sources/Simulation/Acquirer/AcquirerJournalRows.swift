@@ -4,56 +4,87 @@ import Primitives
 
 /// Writing and reading the rows of the journal.
 package enum AcquirerJournalRows {
-    static func write(_ transaction: AcquirerTransaction, _ database: Database) throws {
-        let statement = try database.cachedStatement(
-            sql: """
-                INSERT INTO transactions VALUES
-                    (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-                ON CONFLICT (id) DO UPDATE SET
-                    terminal = excluded.terminal, stan = excluded.stan, rrn = excluded.rrn,
-                    transmitted = excluded.transmitted, kind = excluded.kind,
-                    pan_masked = excluded.pan_masked, amount = excluded.amount,
-                    currency = excluded.currency, state = excluded.state,
-                    captured_amount = excluded.captured_amount,
-                    refunded_amount = excluded.refunded_amount,
-                    reversed_amount = excluded.reversed_amount,
-                    approval_code = excluded.approval_code,
-                    response_code = excluded.response_code, cvc_result = excluded.cvc_result,
-                    updated_at = excluded.updated_at
-                """)
-        let approval = transaction.approval
-        try statement.execute(arguments: [
-            transaction.id, transaction.key.terminal, transaction.key.trace.description,
-            transaction.key.reference, transaction.transmissionTime, transaction.kind.rawValue,
-            transaction.originalID, transaction.maskedNumber, transaction.amount,
-            transaction.currency, transaction.state.rawValue, approval?.capturedAmount ?? 0,
-            approval?.refundedAmount ?? 0, approval?.reversedAmount ?? 0, approval?.code,
-            transaction.responseCode.description, transaction.verification?.rawValue,
-            transaction.createdAt.milliseconds, transaction.updatedAt.milliseconds,
-        ])
+    static func write(_ transactions: [AcquirerTransaction], _ database: Database) throws {
+        guard !transactions.isEmpty else { return }
+        var rows = try RowWriter(
+            database,
+            """
+            INSERT INTO transactions VALUES
+                (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            ON CONFLICT (id) DO UPDATE SET
+                terminal = excluded.terminal, stan = excluded.stan, rrn = excluded.rrn,
+                transmitted = excluded.transmitted, kind = excluded.kind,
+                pan_masked = excluded.pan_masked, amount = excluded.amount,
+                currency = excluded.currency, state = excluded.state,
+                captured_amount = excluded.captured_amount,
+                refunded_amount = excluded.refunded_amount,
+                reversed_amount = excluded.reversed_amount,
+                approval_code = excluded.approval_code,
+                response_code = excluded.response_code, cvc_result = excluded.cvc_result,
+                updated_at = excluded.updated_at
+            """)
+        for transaction in transactions {
+            let approval = transaction.approval
+            rows.add(transaction.id)
+            rows.add(transaction.key.terminal)
+            rows.add(transaction.key.trace.description)
+            rows.add(transaction.key.reference)
+            rows.add(transaction.transmissionTime)
+            rows.add(transaction.kind.rawValue)
+            rows.add(transaction.originalID)
+            rows.add(transaction.maskedNumber)
+            rows.add(transaction.amount)
+            rows.add(transaction.currency)
+            rows.add(transaction.state.rawValue)
+            rows.add(approval?.capturedAmount ?? 0)
+            rows.add(approval?.refundedAmount ?? 0)
+            rows.add(approval?.reversedAmount ?? 0)
+            rows.add(approval?.code)
+            rows.add(transaction.responseCode.description)
+            rows.add(transaction.verification?.rawValue)
+            rows.add(transaction.createdAt.milliseconds)
+            rows.add(transaction.updatedAt.milliseconds)
+            try rows.finishRow()
+        }
     }
 
-    static func write(_ advice: AcquirerAdvice, _ database: Database) throws {
-        let statement = try database.cachedStatement(
-            sql: "INSERT INTO advices VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
-        try statement.execute(arguments: [
-            advice.id, advice.key.terminal, advice.key.trace.description, advice.key.reference,
-            advice.kind.rawValue, advice.transactionID, advice.amount,
-            advice.responseCode.description, advice.receivedAt.milliseconds,
-        ])
+    static func write(_ advices: [AcquirerAdvice], _ database: Database) throws {
+        guard !advices.isEmpty else { return }
+        var rows = try RowWriter(database, "INSERT INTO advices VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
+        for advice in advices {
+            rows.add(advice.id)
+            rows.add(advice.key.terminal)
+            rows.add(advice.key.trace.description)
+            rows.add(advice.key.reference)
+            rows.add(advice.kind.rawValue)
+            rows.add(advice.transactionID)
+            rows.add(advice.amount)
+            rows.add(advice.responseCode.description)
+            rows.add(advice.receivedAt.milliseconds)
+            try rows.finishRow()
+        }
     }
 
-    static func write(_ entry: MessageLogEntry, _ database: Database) throws {
-        let statement = try database.cachedStatement(
-            sql: "INSERT INTO messages VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)")
-        try statement.execute(arguments: [
-            entry.direction.rawValue, entry.messageType.description, entry.terminal,
-            entry.trace?.description, entry.reference, entry.responseCode?.description,
-            entry.at.milliseconds,
-        ])
-        guard entry.direction == .received, let merchant = entry.merchant else { return }
-        try database.cachedStatement(sql: "INSERT INTO particulars VALUES (?, ?, ?, ?)").execute(
-            arguments: [database.lastInsertedRowID, merchant, entry.amount, entry.transmitted])
+    static func write(_ entries: [MessageLogEntry], _ database: Database) throws {
+        var rows = try RowWriter(
+            database, "INSERT INTO messages VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)")
+        var particulars = try RowWriter(database, "INSERT INTO particulars VALUES (?, ?, ?, ?)")
+        for entry in entries {
+            rows.add(entry.direction.rawValue)
+            rows.add(entry.messageType.description)
+            rows.add(entry.terminal)
+            rows.add(entry.trace?.description)
+            rows.add(entry.reference)
+            rows.add(entry.responseCode?.description)
+            rows.add(entry.at.milliseconds)
+            try rows.finishRow()
+            guard let merchant = entry.merchant else { continue }
+            particulars.add(database.lastInsertedRowID)
+            particulars.add(merchant)
+            particulars.add(entry.amount)
+            particulars.add(entry.transmitted)
+            try particulars.finishRow()
+        }
     }
 
     static func write(hostReferences: [String: String], _ database: Database) throws {

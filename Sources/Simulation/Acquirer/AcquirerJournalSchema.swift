@@ -91,7 +91,6 @@ enum AcquirerJournalSchema {
             created_at INTEGER NOT NULL,
             updated_at INTEGER NOT NULL
         ) STRICT;
-        CREATE INDEX transactions_by_rrn ON transactions (rrn);
         CREATE TABLE advices (
             id INTEGER PRIMARY KEY,
             terminal TEXT NOT NULL,

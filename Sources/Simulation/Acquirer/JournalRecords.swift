@@ -23,7 +23,11 @@ public struct JournalBatch: Hashable, Sendable {
     public private(set) var advices: [AcquirerAdvice] = []
     public private(set) var messages: [MessageLogEntry] = []
     private(set) var hostReferences: [String: String] = [:]
-    private var indexByID: [Int64: Int] = [:]
+    /// The highest id in `transactions`. Most changes are of a new one.
+    private var lastID: Int64 = 0
+
+    /// The requests of a busy gateway in one commit.
+    private static let usualCount = 8
 
     public init() {}
 
@@ -33,15 +37,20 @@ public struct JournalBatch: Hashable, Sendable {
     public mutating func add(_ directive: Directive) {
         switch directive {
         case .saveTransaction(let transaction):
-            if let index = indexByID[transaction.id] {
+            if transaction.id <= lastID,
+                let index = transactions.lastIndex(where: { $0.id == transaction.id })
+            {
                 transactions[index] = transaction
             } else {
-                indexByID[transaction.id] = transactions.count
+                lastID = max(lastID, transaction.id)
+                if transactions.isEmpty { transactions.reserveCapacity(Self.usualCount) }
                 transactions.append(transaction)
             }
         case .saveAdvice(let advice): advices.append(advice)
         case .saveReference(let reference, let own): hostReferences[reference] = own
-        case .log(let entry): messages.append(entry)
+        case .log(let entry):
+            if messages.isEmpty { messages.reserveCapacity(2 * Self.usualCount) }
+            messages.append(entry)
         case .answer, .close, .end, .closeAll: break
         }
     }

@@ -21,17 +21,18 @@ public struct MessageLogEntry: Hashable, Sendable {
     /// DE 39; nil for requests and advices.
     public let responseCode: ResponseCode?
     public let at: Timestamp
-    /// DE 42, DE 4 and DE 7, which a restored gateway needs to adopt the message.
+    /// DE 42, DE 4 and DE 7 of a received message, which a restored gateway needs to adopt it.
     let merchant: String?
-    let amount: UInt64?
+    let amount: Int64?
     let transmitted: String?
 
     init(_ direction: Direction, _ message: Message, at: Timestamp) {
         self.direction = direction
         messageType = message.type
-        merchant = message.trimmedText(.merchant)
-        amount = message.number(.amount)
-        transmitted = message.transmissionTime?.description
+        let isReceived = direction == .received
+        merchant = isReceived ? message.trimmedText(.merchant) : nil
+        amount = isReceived ? message.number(.amount).flatMap { Int64(exactly: $0) } : nil
+        transmitted = isReceived ? message.transmissionTime?.description : nil
         terminal = message.trimmedText(.terminal)
         trace = message.trace
         reference = message.trimmedText(.retrievalReferenceNumber)

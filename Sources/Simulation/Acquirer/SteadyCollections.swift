@@ -30,9 +30,46 @@ struct PartitionedTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         get { parts[part(of: key)][key] }
         set { parts[part(of: key)][key] = newValue }
     }
+}
 
-    subscript(key: Key, default missing: Value) -> Value {
-        get { self[key] ?? missing }
-        set { self[key] = newValue }
+/// Ids under the hashes of their keys, which the caller compares. Near hashes lie together in
+/// memory, so that consecutive references and trace numbers stay in the processor's cache.
+struct HashChains: Sendable {
+    private struct Line {
+        let id: Int64
+        /// The number of the line before it in its chain, counted from 1; 0 for none.
+        let previous: Int
+    }
+
+    /// About as many chains as a host has records.
+    private static let pageCount = 1024
+    private static let pageLength = 1024
+
+    /// The number of each chain's last line, in pages that are made on use.
+    private var heads = [[Int]](repeating: [], count: HashChains.pageCount)
+    private var lines = ChunkedArray<Line>()
+
+    private static func place(of hash: UInt) -> (page: Int, offset: Int) {
+        (Int(hash / UInt(pageLength) % UInt(pageCount)), Int(hash % UInt(pageLength)))
+    }
+
+    mutating func add(_ id: Int64, under hash: UInt) {
+        let (page, offset) = Self.place(of: hash)
+        if heads[page].isEmpty { heads[page] = Array(repeating: 0, count: Self.pageLength) }
+        lines.append(Line(id: id, previous: heads[page][offset]))
+        heads[page][offset] = lines.count
+    }
+
+    /// The ids that fit, each once and in the order of their last addition.
+    func ids(under hash: UInt, where fits: (Int64) -> Bool) -> [Int64] {
+        let (page, offset) = Self.place(of: hash)
+        var (ids, number) = ([Int64](), heads[page].isEmpty ? 0 : heads[page][offset])
+        while number > 0 {
+            let line = lines[number - 1]
+            if fits(line.id), !ids.contains(line.id) { ids.append(line.id) }
+            number = line.previous
+        }
+        ids.reverse()
+        return ids
     }
 }

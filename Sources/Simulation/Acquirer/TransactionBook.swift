@@ -9,29 +9,14 @@ struct TransactionBook: Sendable {
         let key: TransactionKey
     }
 
-    private struct TerminalTrace: Hashable {
-        let terminal: String
-        let trace: TraceNumber
-
-        init(terminal: String, trace: TraceNumber) {
-            self.terminal = terminal
-            self.trace = trace
-        }
-
-        init(_ key: TransactionKey) {
-            self.init(terminal: key.terminal, trace: key.trace)
-        }
-    }
-
     /// Transaction n is at index n − 1.
     private(set) var transactions = ChunkedArray<AcquirerTransaction>()
     private(set) var adviceList: [AcquirerAdvice] = []
     var adviceCount: Int { adviceList.count }
     private var advices = PartitionedTable<AdviceKey, AcquirerAdvice>()
     /// Authorizations and sales only, as below: nothing is about a refund.
-    private var idByKey = PartitionedTable<TransactionKey, Int64>()
-    private var idsByReference = PartitionedTable<String, [Int64]>()
-    private var idsByTrace = PartitionedTable<TerminalTrace, [Int64]>()
+    private var referenceChains = HashChains()
+    private var traceChains = HashChains()
     var references = HostReferences([:])
 
     init() {}
@@ -60,12 +45,7 @@ struct TransactionBook: Sendable {
         let previous = self[transaction.id]
         transactions[Int(transaction.id) - 1] = transaction
         // Only a tombstone changes its key, when its original brings the reference.
-        if previous.key != transaction.key {
-            idByKey[previous.key] = nil
-            idsByReference[previous.key.reference]?.removeAll { $0 == transaction.id }
-            idsByTrace[TerminalTrace(previous.key)]?.removeAll { $0 == transaction.id }
-            index(transaction)
-        }
+        if previous.key != transaction.key { index(transaction) }
     }
 
     mutating func append(_ advice: AcquirerAdvice) {
@@ -87,17 +67,18 @@ struct TransactionBook: Sendable {
 
     /// The authorization or sale with this key, or the tombstone that is set up for it.
     func request(_ key: TransactionKey) -> AcquirerTransaction? {
-        if let id = idByKey[key] { return self[id] }
+        let ids = ids(withReference: key.reference)
+        if let id = ids.first(where: { self[$0].key == key }) { return self[id] }
         // A reversal may have named its original by the reference alone.
-        if let ids = idsByReference[key.reference], ids.count == 1,
-            self[ids[0]].outcome == .tombstone, self[ids[0]].transmissionTime == nil
+        if ids.count == 1, self[ids[0]].outcome == .tombstone, self[ids[0]].transmissionTime == nil
         {
             return self[ids[0]]
         }
-        let anyReference = TransactionKey(
-            terminal: key.terminal, trace: key.trace, reference: "")
-        guard let id = idByKey[anyReference], self[id].outcome == .tombstone else { return nil }
-        return self[id]
+        let bare = self.ids(with: key.terminal, key.trace).first { self[$0].key.reference.isEmpty }
+        guard let bare, key.reference.isEmpty || self[bare].outcome == .tombstone else {
+            return nil
+        }
+        return self[bare]
     }
 
     /// The original of a reversal: one authorization or sale, named by DE 90 (DE 11 when there is
@@ -111,8 +92,8 @@ struct TransactionBook: Sendable {
         let named = TransactionKey(
             terminal: key.terminal, trace: trace, reference: key.reference)
         if !key.reference.isEmpty {
-            if let id = idByKey[named] { return self[id] }
-            let ids = idsByReference[key.reference] ?? []
+            let ids = ids(withReference: key.reference)
+            if let id = ids.first(where: { self[$0].key == named }) { return self[id] }
             // The terminal may have changed since.
             if let id = ids.last(where: { self[$0].key.trace == trace }) { return self[id] }
             if elements == nil, ids.count == 1 { return self[ids[0]] }
@@ -125,7 +106,7 @@ struct TransactionBook: Sendable {
     /// comes first, the others follow in the order of arrival.
     func originals(of advice: Message, key: TransactionKey) -> [AcquirerTransaction] {
         let elements = advice.originalDataElements
-        let ids = key.reference.isEmpty ? [] : idsByReference[key.reference] ?? []
+        let ids = ids(withReference: key.reference)
         guard !ids.isEmpty else {
             return elements.flatMap { byTrace($0, $0.trace, key) }.map { [$0] } ?? []
         }
@@ -137,7 +118,7 @@ struct TransactionBook: Sendable {
     /// The approved parts of a hold that was raised, the first one first; nil when `original` is
     /// not the first of several.
     func holds(raisedFrom original: AcquirerTransaction) -> [AcquirerTransaction]? {
-        let family = (idsByReference[original.key.reference] ?? []).map { self[$0] }
+        let family = ids(withReference: original.key.reference).map { self[$0] }
             .filter { $0.kind == .authorization && $0.approval != nil }
         guard !original.key.reference.isEmpty, family.count > 1, family[0].id == original.id
         else { return nil }
@@ -149,18 +130,41 @@ struct TransactionBook: Sendable {
     func byTrace(
         _ elements: OriginalDataElements?, _ trace: TraceNumber, _ key: TransactionKey
     ) -> AcquirerTransaction? {
-        let ids = idsByTrace[TerminalTrace(terminal: key.terminal, trace: trace)] ?? []
+        let ids = ids(with: key.terminal, trace)
         guard let time = elements?.transmissionTime?.description else {
             return key.reference.isEmpty ? ids.last.map { self[$0] } : nil
         }
         return ids.last { self[$0].transmissionTime == time }.map { self[$0] }
     }
 
+    /// None for the empty reference.
+    private func ids(withReference reference: String) -> [Int64] {
+        guard !reference.isEmpty else { return [] }
+        return referenceChains.ids(under: Self.hash(reference)) {
+            self[$0].key.reference == reference
+        }
+    }
+
+    private func ids(with terminal: String, _ trace: TraceNumber) -> [Int64] {
+        traceChains.ids(under: Self.hash(terminal, trace)) {
+            self[$0].key.trace == trace && self[$0].key.terminal == terminal
+        }
+    }
+
     private mutating func index(_ transaction: AcquirerTransaction) {
         guard transaction.kind != .refund else { return }
         let (id, key) = (transaction.id, transaction.key)
-        if idByKey[key] == nil { idByKey[key] = id }
-        if !key.reference.isEmpty { idsByReference[key.reference, default: []].append(id) }
-        idsByTrace[TerminalTrace(key), default: []].append(id)
+        if !key.reference.isEmpty { referenceChains.add(id, under: Self.hash(key.reference)) }
+        traceChains.add(id, under: Self.hash(key.terminal, key.trace))
+    }
+
+    /// Counts in base 43, the distance from `0` to `Z`.
+    private static func hash(_ text: String) -> UInt {
+        text.utf8.reduce(0) { $0 &* 43 &+ UInt($1) }
+    }
+
+    /// The prime sets the STANs of neighbouring terminals far apart.
+    private static func hash(_ terminal: String, _ trace: TraceNumber) -> UInt {
+        hash(terminal) &* 648_391 &+ UInt(trace.rawValue)
     }
 }

@@ -52,8 +52,8 @@ package struct HostEdge: Sendable {
             else { return nil }
             rule.place(key.mac(of: covered), in: &answer)
         }
-        return try? Frame.encode(
-            Codec.encode(answer, specification: dialect.specification), dialect.frame,
+        return Frame.encode(
+            answer, specification: dialect.specification, dialect.frame,
             header: dialect.frame.header(answering: header))
     }
 
