@@ -45,6 +45,25 @@ struct OriginTests {
         #expect(server.connectionCount == connectionCount)
     }
 
+    @Test(
+        "for a status share a connection if the body came with the head",
+        arguments: [(0, 1), (1, 3)])
+    func keptForStatus(missingByteCount: Int, connectionCount: Int) async throws {
+        let server = try ScriptedServer(String(hello.dropLast(missingByteCount)))
+        let client = origin(server.url) { $0.idleCountMax = 1 }
+        for _ in 0..<3 { #expect(try await client.status(of: get) == 200) }
+        #expect(server.connectionCount == connectionCount)
+    }
+
+    @Test("are repeated after a stale connection only where that is set", arguments: [false, true])
+    func stale(repeats: Bool) throws {
+        let server = try ScriptedServer(hello, dropsSecond: true)
+        let client = origin(server.url) { ($0.idleCountMax, $0.repeatsIfStale) = (1, repeats) }
+        #expect(try client.sendAndWait(get).status == 200)
+        #expect((try? client.sendAndWait(get))?.status == (repeats ? 200 : nil))
+        #expect(server.requests.count == (repeats ? 3 : 2))
+    }
+
     @Test("get a new connection after the server has ended one") func ended() throws {
         let server = try ScriptedServer("HTTP/1.1 200 OK\r\n\r\nhello", thenCloses: true)
         let client = origin(server.url) { $0.idleCountMax = 1 }

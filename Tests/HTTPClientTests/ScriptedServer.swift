@@ -20,7 +20,11 @@ final class ScriptedServer: Sendable {
     var requests: [String] { log.requests.withLock { $0 } }
     var connectionCount: Int { log.connectionCount.load(ordering: .relaxed) }
 
-    init(_ answer: String, thenCloses: Bool = false, tls: NIOSSLContext? = nil) throws {
+    /// - Parameter dropsSecond: closes each connection at its second request, without an answer.
+    init(
+        _ answer: String, thenCloses: Bool = false, dropsSecond: Bool = false,
+        tls: NIOSSLContext? = nil
+    ) throws {
         let log = Log()
         self.log = log
         listener = try ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -29,7 +33,7 @@ final class ScriptedServer: Sendable {
                     log.connectionCount.add(1, ordering: .relaxed)
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
-                    try pipeline.addHandler(Answerer(answer, thenCloses, log))
+                    try pipeline.addHandler(Answerer(answer, thenCloses, dropsSecond, log))
                 }
             }
             .bind(host: "127.0.0.1", port: 0).wait()
@@ -43,11 +47,14 @@ private final class Answerer: ChannelInboundHandler {
 
     private let answer: String
     private let thenCloses: Bool
+    private let dropsSecond: Bool
+    private var hasAnswered = false
     private let log: ScriptedServer.Log
     private var request = ""
 
-    init(_ answer: String, _ thenCloses: Bool, _ log: ScriptedServer.Log) {
+    init(_ answer: String, _ thenCloses: Bool, _ dropsSecond: Bool, _ log: ScriptedServer.Log) {
         (self.answer, self.thenCloses, self.log) = (answer, thenCloses, log)
+        self.dropsSecond = dropsSecond
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -55,6 +62,8 @@ private final class Answerer: ChannelInboundHandler {
         guard request.hasSuffix("\r\n\r\n") else { return }
         log.requests.withLock { $0.append(request) }
         request = ""
+        if dropsSecond, hasAnswered { return context.close(promise: nil) }
+        hasAnswered = true
         let channel = context.channel
         let written = channel.writeAndFlush(ByteBuffer(string: answer))
         if thenCloses { written.whenComplete { _ in channel.close(promise: nil) } }

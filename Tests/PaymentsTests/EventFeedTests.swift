@@ -52,6 +52,23 @@ struct EventFeedTests {
         #expect(Array(lines.prefix(3)) == Samples.lines)
     }
 
+    @Test("a cursor reads any line, while its page grows and on the next page")
+    func cursor() {
+        var (page, cursor) = (FeedPage(), FeedPage.Cursor())
+        for line in Samples.lines {
+            #expect(page.line(page.next, at: &cursor) == nil)
+            page.append(line)
+            #expect(page.line(page.next - 1, at: &cursor) == line)
+        }
+        for place in [2, 0, 2, 1] {
+            #expect(page.line(UInt64(place + 1), at: &cursor) == Samples.lines[place])
+        }
+        var later = FeedPage(first: 129)
+        for line in Samples.lines.reversed() { later.append(line) }
+        #expect(later.line(128, at: &cursor) == nil)
+        #expect(later.line(131, at: &cursor) == Samples.lines[0])
+    }
+
     private static func progress(_ wanted: Bool...) -> DeliveryProgress {
         var progress = DeliveryProgress(endpoint: Samples.endpoint.id, next: 10)
         for isWanted in wanted { progress.take(isWanted: isWanted, at: Samples.at) }

@@ -41,29 +41,6 @@ package actor DeliveryService: DeliveryRole {
         loop.asUnownedSerialExecutor()
     }
 
-    /// The deliveries to one enabled endpoint.
-    private struct Outbox {
-        var endpoint: WebhookEndpoint
-        var progress: DeliveryProgress
-        var subjects = BillingSubjects()
-        var inFlight: Set<UInt64> = []
-        var isReading = false
-        /// Whether there may be events that the present reading has not seen.
-        var wantsReading = false
-        /// Whether the progress is not committed yet.
-        var isChanged = false
-        var timer: (any LoopTimer)?
-
-        var owner: MerchantMode {
-            MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive)
-        }
-
-        func isUnanswered(_ number: UInt64) -> Bool {
-            number >= progress.next
-                || progress.waiting.contains { $0.number == number && $0.attemptCount == 0 }
-        }
-    }
-
     private var outboxes: [EndpointID: Outbox] = [:]
     private var outboxesByOwner: [MerchantMode: [EndpointID]] = [:]
     private var isCommitDue = false
@@ -125,7 +102,7 @@ package actor DeliveryService: DeliveryRole {
     /// Resumes the last leader's waits: recent completions without an answer.
     private func resumeWaits(for id: EndpointID) async {
         guard let outbox = outboxes[id] else { return }
-        let now = await now(of: id)
+        let now = now(of: id)
         let oldest = outbox.progress.waiting.first?.number ?? outbox.progress.next
         var end = await shard.replica.feed(outbox.owner).next
         while end > oldest, let page = await shard.replica.page(with: end - 1, of: outbox.owner),
@@ -231,7 +208,7 @@ package actor DeliveryService: DeliveryRole {
     }
 
     package func resend(_ number: UInt64, to id: EndpointID) async -> Bool {
-        let now = await now(of: id)
+        let now = now(of: id)
         guard outboxes[id] != nil else { return false }
         outboxes[id]!.progress.resend(number, at: now)
         noteChange(of: id)
@@ -277,30 +254,36 @@ package actor DeliveryService: DeliveryRole {
     }
 
     /// Retries go by the clock of their mode; signatures by the real one, as merchants check it.
-    private func now(of id: EndpointID) async -> Timestamp {
+    private func now(of id: EndpointID) -> Timestamp {
         shard.clock.now(isLive: outboxes[id]?.endpoint.isLive ?? true)
     }
 
     // MARK: Sending
 
     private func advance(_ id: EndpointID) {
-        guard outboxes[id] != nil, !shard.hasEnded else { return }
+        guard let outbox = outboxes[id], !outbox.isWorkDue, !shard.hasEnded else { return }
+        outbox.isWorkDue = true
         _ = Task { await self.work(on: id) }
     }
 
     private func work(on id: EndpointID) async {
+        outboxes[id]?.isWorkDue = false
         await read(for: id)
-        let now = await now(of: id)
+        let now = now(of: id)
         if outboxes[id]?.progress.correctTimes(at: now) == true { noteChange(of: id) }
         guard let outbox = outboxes[id], !shard.hasEnded, !isPaused else { return }
-        let open = outbox.subjects.sendable(outbox.progress.waiting)
-            .filter { !outbox.inFlight.contains($0.number) }
-        for one in open.filter({ $0.due <= now }) {
-            guard outboxes[id]!.inFlight.count < Self.inFlightCountMax else { return }
+        var next: Timestamp?
+        for one in outbox.subjects.sendable(outbox.progress.waiting)
+        where !outbox.inFlight.contains(one.number) {
+            guard one.due <= now else {
+                next = min(next ?? one.due, one.due)
+                continue
+            }
+            guard outbox.inFlight.count < Self.inFlightCountMax else { return }
             outboxes[id]!.inFlight.insert(one.number)
             _ = Task { await self.deliver(one, to: id) }
         }
-        guard let next = open.map(\.due).filter({ $0 > now }).min() else { return }
+        guard let next else { return }
         outbox.timer?.cancel()
         let pause = Duration.milliseconds(next.milliseconds - now.milliseconds)
         outboxes[id]?.timer = loop.schedule(after: pause) { [self] in onLoop { $0.advance(id) } }
@@ -323,36 +306,38 @@ package actor DeliveryService: DeliveryRole {
             let next = outbox.progress.next
             guard next < (await shard.replica.feed(outbox.owner)).next else { return }
             let page = await shard.replica.page(with: next, of: outbox.owner)
-            let now = await now(of: id)
-            guard outboxes[id] != nil else { return }
+            let now = now(of: id)
+            guard outboxes[id] === outbox, outbox.progress.next == next, outbox.progress.hasRoom
+            else { continue }
             noteChange(of: id)
-            guard let page, let lines = try? page.lines() else {
-                // The page has expired.
-                let index = FeedPage.index(of: next) + 1
-                outboxes[id]!.progress.skip(to: index * UInt64(FeedPage.lineCountMax) + 1)
-                continue
-            }
-            for line in lines[Int(next - page.first)...] {
-                let number = outboxes[id]!.progress.next
-                guard outboxes[id]!.progress.hasRoom else { break }
-                let isWanted = await isWanted(line, number, by: outbox)
+            repeat {
+                let number = outbox.progress.next
+                guard let line = page?.line(number, at: &outbox.cursor) else {
+                    // The page has expired.
+                    let index = FeedPage.index(of: number) + 1
+                    outbox.progress.skip(to: index * UInt64(FeedPage.lineCountMax) + 1)
+                    break
+                }
+                var isTaken = outbox.endpoint.wants(line.type)
+                if isTaken { isTaken = await isWanted(line, number, by: outbox) }
                 var billing: MerchantEvent?
-                if isWanted, BillingSubjects.concerns(line.type) {
+                if isTaken, BillingSubjects.concerns(line.type) {
                     billing = await shard.replica.event(line, number, of: outbox.owner)
                 }
                 // The endpoint may have been disabled meanwhile.
-                guard outboxes[id]?.progress.next == number else { break }
+                guard outboxes[id] === outbox, outbox.progress.next == number else { break }
                 if case .record(let record, _)? = billing?.subject {
-                    outboxes[id]!.subjects.note(number, line.type, about: record)
+                    outbox.subjects.note(number, line.type, about: record)
                 }
-                outboxes[id]!.progress.take(isWanted: isWanted, at: now)
-            }
+                if isTaken { outbox.lines[number] = line }
+                outbox.progress.take(isWanted: isTaken, at: now)
+            } while outbox.progress.hasRoom && outbox.progress.next < page?.next ?? 0
         }
     }
 
+    /// For an event of a type that the endpoint wants.
     private func isWanted(_ line: EventLine, _ number: UInt64, by outbox: Outbox) async -> Bool {
         let endpoint = outbox.endpoint
-        guard endpoint.wants(line.type) else { return false }
         if endpoint.maker?.app != nil,
             let event = await shard.replica.event(line, number, of: outbox.owner),
             await access(of: endpoint, to: event) == nil
@@ -386,7 +371,7 @@ package actor DeliveryService: DeliveryRole {
         guard await shard.untilArchiveIsRead(), let outbox = outboxes[id] else { return }
         var answer = WebhookAnswer.status(200)
         // An event that cannot be shown any more is given up.
-        if let event = await shard.replica.event(one.number, of: outbox.owner),
+        if let event = await event(one.number, of: outbox),
             let access = await access(of: outbox.endpoint, to: event)
         {
             let begun = loop.now
@@ -398,7 +383,7 @@ package actor DeliveryService: DeliveryRole {
             shard.metrics.webhookAnswered(answer)
             endWait(for: event, at: id)
         }
-        let now = await now(of: id)
+        let now = now(of: id)
         let chance = shard.random.next()
         guard outboxes[id] != nil else { return }
         outboxes[id]!.inFlight.remove(one.number)
@@ -413,6 +398,13 @@ package actor DeliveryService: DeliveryRole {
         noteChange(of: id)
         if outboxes[id]!.progress.isGivenUp(at: now) { await shard.disable(id, of: outbox.owner) }
         advance(id)
+    }
+
+    private func event(_ number: UInt64, of outbox: Outbox) async -> MerchantEvent? {
+        guard let line = outbox.lines.removeValue(forKey: number) else {
+            return await shard.replica.event(number, of: outbox.owner)
+        }
+        return await shard.replica.event(line, number, of: outbox.owner)
     }
 
     private func send(
@@ -523,9 +515,14 @@ package actor DeliveryService: DeliveryRole {
     }
 
     private static func hexadecimal(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(
-            decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+        var digits: [UInt8] = []
+        digits.reserveCapacity(2 * bytes.count)
+        func append(_ nibble: UInt8) { digits.append(nibble + (nibble < 10 ? 0x30 : 0x57)) }
+        for byte in bytes {
+            append(byte >> 4)
+            append(byte & 15)
+        }
+        return String(decoding: digits, as: UTF8.self)
     }
 
     // MARK: Progress

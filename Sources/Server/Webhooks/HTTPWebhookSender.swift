@@ -6,12 +6,13 @@ public import WebWire
 // One message, from its URL to the answer's status:
 //
 //   URL ─▶ addresses of the name ─▶ all allowed? ─▶ connect to the first that answers
-//     ─▶ TLS for the name ─▶ request ─▶ status ─▶ closed
+//     ─▶ TLS for the name ─▶ request ─▶ status ─▶ kept for a second, or closed
 //
 // The address that was checked is the one that is connected to: nothing looks the name up again,
-// and a proxy is asked for that address.
+// and a proxy is asked for that address. Messages that follow each other closely share the look-up
+// and the connections (`KnownServers`).
 
-/// Sends messages to merchants' endpoints over HTTP/1.1, each by a connection of its own.
+/// Sends messages to merchants' endpoints over HTTP/1.1.
 public struct HTTPWebhookSender: WebhookSender, WebFetcher {
     /// The limits of one message.
     public struct Options: Sendable {
@@ -30,6 +31,7 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
 
     private let options: Options
     private let tls: ClientTLS
+    private let servers = KnownServers()
 
     /// - Throws: when the authorities cannot be read.
     public init(_ options: Options) throws {
@@ -50,8 +52,8 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
     public func post(_ post: WebhookPost) async -> WebhookAnswer {
         guard let address = HTTPURL(post.url) else { return .failed("no such address") }
         do throws(Obstacle) {
-            for found in try await addresses(of: address) {
-                if let answer = await send(post, to: found, address) { return answer }
+            for way in try await ways(to: address) {
+                if let answer = await send(post, to: way.origin, address) { return answer }
             }
             let isProxied = options.proxy?.carries(address.host) == true
             return .failed(isProxied ? "no connection through the proxy" : "no connection")
@@ -129,18 +131,29 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
 
     // MARK: Messages
 
+    private func ways(to url: HTTPURL) async throws(Obstacle) -> [KnownServers.Way] {
+        if let known = servers.ways(to: url) { return known }
+        return servers.learn(try await addresses(of: url), of: url) { address in
+            // A body is read only to keep the connection.
+            var client = HTTPOrigin.Options(
+                connectTimeout: options.connectTimeout,
+                answerTimeout: .total(options.answerTimeout), bodyByteCountMax: 4096)
+            (client.tls, client.proxy, client.address) = (tls, options.proxy, address)
+            // As many as one endpoint has in flight, and for less time than servers keep them.
+            (client.idleCountMax, client.idleTimeMax) = (32, .seconds(1))
+            // Merchants have to expect an event twice anyway.
+            client.repeatsIfStale = true
+            return HTTPOrigin(url, client)
+        }
+    }
+
     /// Nil when no connection came about: another address may have one.
     private func send(
-        _ post: WebhookPost, to address: [UInt8], _ url: HTTPURL
+        _ post: WebhookPost, to origin: HTTPOrigin, _ url: HTTPURL
     ) async -> WebhookAnswer? {
-        var client = HTTPOrigin.Options(
-            connectTimeout: options.connectTimeout, answerTimeout: .total(options.answerTimeout),
-            bodyByteCountMax: 0)
-        (client.tls, client.proxy) = (tls, options.proxy)
-        client.address = address
         let request = HTTPRequest("POST", url.target, headers: post.headers, body: post.body)
         do {
-            return .status(try await HTTPOrigin(url, client).status(of: request))
+            return .status(try await origin.status(of: request))
         } catch {
             return error.isUnconnected ? nil : .failed("no answer in time")
         }

@@ -25,6 +25,8 @@ final class Exchange: ChannelDuplexHandler {
     struct Progress: Sendable {
         var answer: HTTPAnswer
         var isWhole = false
+        /// Whether the server takes a further request on the connection.
+        let isKeptAlive: Bool
     }
 
     private enum State {
@@ -37,6 +39,7 @@ final class Exchange: ChannelDuplexHandler {
     }
 
     private let timeout: HTTPOrigin.Timeout
+    private let idleTimeMax: Duration?
     private let bodyByteCountMax: Int
     private var context: ChannelHandlerContext?
     private var state = State.idle
@@ -50,6 +53,7 @@ final class Exchange: ChannelDuplexHandler {
 
     init(_ options: HTTPOrigin.Options, isSecure: Bool) {
         timeout = options.answerTimeout
+        idleTimeMax = options.idleTimeMax
         bodyByteCountMax = options.bodyByteCountMax
         isShakingHands = isSecure
     }
@@ -99,9 +103,8 @@ final class Exchange: ChannelDuplexHandler {
             state = .answering
             isKeptAlive = head.isKeepAlive
             progress = Progress(
-                answer: HTTPAnswer(status: Int(head.status.code), headers: Array(head.headers)))
-            // Before the body, whose faults do not concern a caller that wants the status only.
-            if waiter?.want == .head { deliver() }
+                answer: HTTPAnswer(status: Int(head.status.code), headers: Array(head.headers)),
+                isKeptAlive: isKeptAlive)
         case (.answering, .body(let bytes)):
             guard (progress?.answer.body.count ?? 0) + bytes.readableBytes <= bodyByteCountMax
             else { return fail(.tooLong) }
@@ -146,7 +149,11 @@ final class Exchange: ChannelDuplexHandler {
         if found.isWhole {
             (state, progress) = (.idle, nil)
             timer?.cancel()
-            if !isKeptAlive { context?.close(promise: nil) }
+            if !isKeptAlive {
+                context?.close(promise: nil)
+            } else if let idleTimeMax {
+                startTimer(idleTimeMax)
+            }
         } else if case .silence = timeout {
             // The server is not silent while the caller does not read.
             timer?.cancel()
@@ -155,6 +162,8 @@ final class Exchange: ChannelDuplexHandler {
     }
 
     private func fail(_ cause: HTTPFailure.Cause) {
+        // The faults of a body do not concern a caller that wants the status only.
+        if waiter?.want == .head, progress != nil { deliver() }
         timer?.cancel()
         isKeptAlive = false
         switch state {
@@ -168,12 +177,15 @@ final class Exchange: ChannelDuplexHandler {
     }
 
     private func startTimer() {
-        timer?.cancel()
         switch timeout {
-        case .total(let duration), .silence(let duration):
-            timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(duration)) {
-                self.fail(.timeout)
-            }
+        case .total(let duration), .silence(let duration): startTimer(duration)
+        }
+    }
+
+    private func startTimer(_ duration: Duration) {
+        timer?.cancel()
+        timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(duration)) {
+            self.fail(.timeout)
         }
     }
 }

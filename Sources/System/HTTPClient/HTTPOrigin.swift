@@ -4,7 +4,8 @@ import NIOPosix
 import Synchronization
 package import WebWire
 
-/// Sends requests to one server over HTTP/1.1. Each is sent once: retries are the caller's.
+/// Sends requests to one server over HTTP/1.1. Each is sent once, unless `repeatsIfStale` is set:
+/// retries are the caller's.
 package final class HTTPOrigin: Sendable {
     /// The bound of the wait for an answer, from the connection on.
     package enum Timeout: Sendable {
@@ -21,6 +22,12 @@ package final class HTTPOrigin: Sendable {
         let bodyByteCountMax: Int
         /// Connections that stay open between requests; with 0, each request has its own.
         package var idleCountMax = 0
+        /// The time after which such a connection is closed; nil leaves that to the server.
+        package var idleTimeMax: Duration?
+        /// Whether a request goes out again on a new connection when a kept one ends without an
+        /// answer, as the server may have closed it in the same moment. Only for requests that may
+        /// arrive twice.
+        package var repeatsIfStale = false
         /// Without it, nothing is sent to a URL of https.
         package var tls: ClientTLS?
         /// The 4 or 16 bytes of an address that the caller has checked. The host's name is then
@@ -56,7 +63,7 @@ package final class HTTPOrigin: Sendable {
         try await answer(to: request, .wholeBody).outcome()
     }
 
-    /// Does not wait for the body.
+    /// Does not wait for the body. The connection is kept only if that came with the head.
     package func status(of request: HTTPRequest) async throws(HTTPFailure) -> Int {
         try await answer(to: request, .head).outcome().status
     }
@@ -84,10 +91,25 @@ package final class HTTPOrigin: Sendable {
         to request: HTTPRequest, _ want: Exchange.Want
     ) -> EventLoopFuture<HTTPAnswer> {
         begin(request).flatMap { connection in
-            connection.wait(for: want).map { progress in
-                if progress.isWhole { self.keep(connection) } else { connection.close() }
-                return progress.answer
+            let answer = self.answer(on: connection, want)
+            guard connection.isReused, self.options.repeatsIfStale else { return answer }
+            return answer.flatMapError { error in
+                guard HTTPFailure(error).cause != .timeout else { return answer }
+                return self.beginAnew(request).flatMap { self.answer(on: $0, want) }
             }
+        }
+    }
+
+    private func answer(
+        on connection: Connection, _ want: Exchange.Want
+    ) -> EventLoopFuture<HTTPAnswer> {
+        connection.wait(for: want).map { progress in
+            if progress.isWhole, progress.isKeptAlive {
+                self.keep(connection)
+            } else {
+                connection.close()
+            }
+            return progress.answer
         }
     }
 
@@ -106,21 +128,24 @@ package final class HTTPOrigin: Sendable {
 
     /// Hands the request to a kept connection that is still open, or to a new one.
     private func begin(_ request: HTTPRequest) -> EventLoopFuture<Connection> {
-        let head = head(of: request)
-        guard let kept = idle.withLock({ $0.popLast() }) else {
-            return connect().map { connection in
-                connection.exchange.value.begin(head, body: request.body)
-                return connection
-            }
-        }
+        guard let kept = idle.withLock({ $0.popLast() }) else { return beginAnew(request) }
         return kept.channel.eventLoop.flatSubmit {
             guard kept.exchange.value.isReady else { return self.begin(request) }
-            kept.exchange.value.begin(head, body: request.body)
+            kept.exchange.value.begin(self.head(of: request), body: request.body)
             return kept.channel.eventLoop.makeSucceededFuture(kept)
         }
     }
 
+    private func beginAnew(_ request: HTTPRequest) -> EventLoopFuture<Connection> {
+        connect().map { connection in
+            connection.exchange.value.begin(self.head(of: request), body: request.body)
+            return connection
+        }
+    }
+
     private func keep(_ connection: Connection) {
+        var connection = connection
+        connection.isReused = true
         let isKept = idle.withLock { idle in
             guard idle.count < options.idleCountMax else { return false }
             idle.append(connection)
@@ -193,6 +218,8 @@ package final class HTTPOrigin: Sendable {
 private struct Connection: Sendable {
     let channel: any Channel
     let exchange: NIOLoopBound<Exchange>
+    /// Whether it has carried a request before.
+    var isReused = false
 
     /// On the channel's loop.
     init(_ channel: any Channel) throws {
@@ -217,7 +244,11 @@ private struct Connection: Sendable {
 
 extension EventLoopFuture where Value: Sendable {
     fileprivate func outcome() async throws(HTTPFailure) -> Value {
-        do { return try await get() } catch { throw HTTPFailure(error) }
+        // The library's `get` would hop to Swift's pool and back, and again for the result.
+        let result = await withCheckedContinuation { continuation in
+            whenComplete { continuation.resume(returning: $0.mapError(HTTPFailure.init)) }
+        }
+        return try result.get()
     }
 
     fileprivate func waitForOutcome() throws(HTTPFailure) -> Value {

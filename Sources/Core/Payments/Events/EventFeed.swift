@@ -62,6 +62,31 @@ public struct FeedPage: Hashable, Sendable {
         (max(1, number) - 1) / UInt64(lineCountMax)
     }
 
+    /// The place of a reader in a page, which stays valid while the page grows.
+    public struct Cursor: Sendable {
+        /// The page's first event, and the one that begins at `offset`.
+        fileprivate var first: UInt64 = 0
+        fileprivate var number: UInt64 = 0
+        fileprivate var offset = 0
+
+        public init() {}
+    }
+
+    /// One line; nil unless the page has it. Reading on from the cursor decodes no other.
+    public func line(_ number: UInt64, at cursor: inout Cursor) -> EventLine? {
+        guard (first..<next).contains(number) else { return nil }
+        if cursor.first != first || cursor.number > number || cursor.offset > bytes.count {
+            (cursor.first, cursor.number, cursor.offset) = (first, first, 0)
+        }
+        var reader = ByteReader(bytes[cursor.offset...])
+        let start = cursor.offset
+        while let line = try? reader.field(EventLine.self) {
+            (cursor.number, cursor.offset) = (cursor.number + 1, start + reader.offset)
+            if cursor.number > number { return line }
+        }
+        return nil
+    }
+
     /// All lines, the oldest first.
     public func lines() throws(DecodingError) -> [EventLine] {
         var reader = ByteReader(bytes)

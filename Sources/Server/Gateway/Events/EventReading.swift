@@ -38,10 +38,10 @@ extension Replica where Machine == GatewayMachine {
     }
 
     package func event(_ number: UInt64, of owner: MerchantMode) async -> MerchantEvent? {
-        guard let page = await page(with: number, of: owner), let lines = try? page.lines(),
-            lines.indices.contains(Int(number - page.first))
+        var cursor = FeedPage.Cursor()
+        guard let line = await page(with: number, of: owner)?.line(number, at: &cursor)
         else { return nil }
-        return await event(lines[Int(number - page.first)], number, of: owner)
+        return await event(line, number, of: owner)
     }
 
     /// An event with its object; nil when that cannot be shown any more.
