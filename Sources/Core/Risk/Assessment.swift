@@ -14,17 +14,16 @@ public struct Scorers: Hashable, Sendable {
 
     /// - Parameter unit: of the feature `amount`.
     public func assess(_ features: FeatureVector, in unit: AmountUnit = .cents) -> Assessment {
-        func score(_ model: RiskModel) -> ModelScore {
-            ModelScore(model, model.comparable(features, in: unit))
+        var (score, reasons) = (ModelScore?.none, [Reason]())
+        if let champion {
+            var (margin, parts) = champion.forest.explain(champion.comparable(features, in: unit))
+            if champion.unit != unit { parts[Int(Feature.amount.rawValue)] = 0 }
+            (score, reasons) = (ModelScore(champion, margin: margin), Reason.strongest(parts))
         }
-        let reasons = champion.map { model in
-            var parts = model.forest.contributions(to: model.comparable(features, in: unit))
-            if model.unit != unit { parts[Int(Feature.amount.rawValue)] = 0 }
-            return Reason.strongest(parts)
+        let shadow = challenger.map {
+            ModelScore($0, margin: $0.forest.margin(of: $0.comparable(features, in: unit)))
         }
-        return Assessment(
-            features: features, champion: champion.map(score), challenger: challenger.map(score),
-            reasons: reasons ?? [])
+        return Assessment(features: features, champion: score, challenger: shadow, reasons: reasons)
     }
 }
 
@@ -45,9 +44,9 @@ public struct ModelScore: Hashable, Sendable {
     /// From 0 to 99: see `ScoreScale`.
     public let score: Int
 
-    init(_ model: RiskModel, _ features: FeatureVector) {
+    init(_ model: RiskModel, margin: Float) {
         self.model = model.id
-        margin = model.forest.margin(of: features)
+        self.margin = margin
         score = model.scale.score(of: margin)
     }
 }

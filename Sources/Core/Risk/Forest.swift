@@ -88,7 +88,10 @@ public struct Forest: Hashable, Sendable {
 
     /// Each feature's part of the margin, by `Feature.rawValue`: the change of the mean at each of
     /// its splits on the way (Saabas). With `bias` they add up to the margin.
-    public func contributions(to features: FeatureVector) -> [Double] {
+    public func contributions(to features: FeatureVector) -> [Double] { explain(features).parts }
+
+    /// The margin and the contributions, in one walk.
+    func explain(_ features: FeatureVector) -> (margin: Float, parts: [Double]) {
         var parts = [Double](repeating: 0, count: Feature.count)
         var sum = baseMargin
         for root in roots {
@@ -103,7 +106,7 @@ public struct Forest: Hashable, Sendable {
             parts[last] += Double(sum + node.value) - Double(sum) - Double(node.value)
             sum += node.value
         }
-        return parts
+        return (sum, parts)
     }
 
     @inline(__always)

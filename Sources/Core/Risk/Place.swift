@@ -5,7 +5,8 @@ public struct Place: Hashable, Sendable {
     public let number: UInt16
 
     /// Reads the two letters of ISO 3166-1, in any case.
-    public init?(code: some Collection<UInt8>) {
+    @_specialize(where Code == String.UTF8View)
+    public init?<Code: Collection<UInt8>>(code: Code) {
         guard code.count == 2, let known = Self.numbers[Self.key(code)] else { return nil }
         number = known
     }

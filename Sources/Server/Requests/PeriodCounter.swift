@@ -13,6 +13,9 @@ package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
         self.period = period
     }
 
+    /// True until the first event.
+    package private(set) var isEmpty = true
+
     @_specialize(where Key == Int)
     @_specialize(where Key == String)
     package func count(of key: Key, at now: MonotonicInstant) -> Int {
@@ -30,6 +33,7 @@ package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
             counts = counts.filter { now - $0.value.since < period }
             guard counts.count < Self.keyCountMax else { return }
         }
+        isEmpty = false
         let known = counts[key].flatMap { now - $0.since < period ? $0 : nil }
         counts[key] = ((known?.count ?? 0) + 1, known?.since ?? now)
     }

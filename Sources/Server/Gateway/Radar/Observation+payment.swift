@@ -25,11 +25,11 @@ extension Observation {
     package init(of owner: MerchantMode, instrument: Instrument, customer: CustomerID?) {
         let expiry = instrument.card.map { UInt64($0.expiry.year * 12 + $0.expiry.month) }
         self.init(amount: 0, expiry: expiry)
-        merchant = digest(of: owner.merchant.stem.text.utf8) ^ (owner.isLive ? 1 : 0)
+        merchant = owner.merchant.stem.withBytes { digest(of: $0) } ^ (owner.isLive ? 1 : 0)
         card = instrument.fingerprint.isEmpty ? nil : digest(of: instrument.fingerprint.utf8)
         historyKey = instrument.card.flatMap { $0.historyKey == 0 ? nil : $0.historyKey }
         isTest = !owner.isLive
-        self.customer = customer.map { digest(of: $0.stem.text.utf8) }
+        self.customer = customer?.stem.withBytes { digest(of: $0) }
     }
 
     /// FNV-1a, which goes on from the merchant's. It only names a profile among those of one

@@ -24,7 +24,7 @@ import Rules
 // sent unless all of them block it, and the decision keeps the action for each.
 
 /// A merchant's rules, ready for payments.
-package struct RuleSet: Sendable {
+package final class RuleSet: Sendable {
     private let rules: [(stored: StoredRule, condition: Condition)]
     let needs: RuleNeeds
     let readsCheck: Bool
@@ -39,6 +39,8 @@ package struct RuleSet: Sendable {
         readsCheck = rules.contains { $0.condition.reads("cvc_check") }
         readsCountry = rules.contains { $0.condition.reads("ip_country") }
     }
+
+    fileprivate var isEmpty: Bool { rules.isEmpty }
 
     fileprivate func first(_ action: StoredRule.Action, _ facts: ScreenedPayment) -> StoredRule? {
         rules.first { $0.stored.action == action && $0.condition.matches(facts) }?.stored
@@ -94,42 +96,52 @@ package struct Radar: Sendable {
         if decision.findings.contains(.reportedElsewhere) {
             decision.rate(takesReported ? ScoreScale.elevated : Self.reportedScore)
         }
-        var facts = ScreenedPayment(
-            terms: payment.terms, amount: amount, method: method, presence: presence,
-            features: features, decision: decision, customerEmail: customerEmail,
-            check: method.instrument.certainCheck)
-        facts.records = records
-        if rules.readsCountry { facts.locate(in: atlas) }
-        facts.decision.ringSize = link(seen, of: payment, at: now)
+        decision.ringSize = link(seen, of: payment, at: now)
+        let isReported = decision.findings.contains(.reportedElsewhere)
         if !payment.isLive, let risk = method.instrument.card.flatMap(TestCards.risk) {
-            facts.decision.findings.insert(.testCard)
-            facts.decision.rate(risk.score)
+            decision.findings.insert(.testCard)
+            decision.rate(risk.score)
             if risk.isAlwaysBlocked {
-                facts.decision.action = .block
-                return facts.decision
+                decision.action = .block
+                return decision
             }
         }
-        // Only cards have 3-D Secure.
-        let challenge = method.instrument.regional == nil ? rules.first(.challenge, facts) : nil
-        let isWanted =
-            challenge != nil
-            || (decision.findings.contains(.reportedElsewhere) && rules.first(.allow, facts) == nil)
-        if isWanted { facts.decision.findings.insert(.challengeWanted) }
-        if presence.canAuthenticate, authenticates || isWanted {
-            facts.decision.findings.insert(.challenged)
+        func noteChallenge(isWanted: Bool) {
+            if isWanted { decision.findings.insert(.challengeWanted) }
+            guard presence.canAuthenticate, authenticates || isWanted else { return }
+            decision.findings.insert(.challenged)
         }
-        var result = Self.conclude(facts, rules, challenge: challenge)
-        if result.action == .block { result.findings.remove(.challenged) }
-        return result
+        if rules.isEmpty {
+            noteChallenge(isWanted: isReported)
+            decision.action = Self.action(for: decision, presence) { _ in nil }.0
+        } else {
+            var facts = ScreenedPayment(
+                terms: payment.terms, amount: amount, method: method, presence: presence,
+                features: features, decision: decision, customerEmail: customerEmail,
+                check: method.instrument.certainCheck)
+            facts.records = records
+            if rules.readsCountry { facts.locate(in: atlas) }
+            // Only cards have 3-D Secure.
+            let rule = method.instrument.regional == nil ? rules.first(.challenge, facts) : nil
+            noteChallenge(
+                isWanted: rule != nil || (isReported && rules.first(.allow, facts) == nil))
+            facts.decision = decision
+            decision = Self.conclude(facts, presence, rules, challenge: rule)
+        }
+        if decision.action == .block { decision.findings.remove(.challenged) }
+        return decision
     }
 
     private static func conclude(
-        _ facts: ScreenedPayment, _ rules: RuleSet, challenge: StoredRule?
+        _ facts: ScreenedPayment, _ presence: ConfirmationContext, _ rules: RuleSet,
+        challenge: StoredRule?
     ) -> RiskDecision {
         func verdict(_ check: VerificationCodeCheck?) -> (RiskDecision.Action, StoredRule?) {
             var checked = facts
             checked.check = check
-            let (action, rule) = Self.action(for: checked, rules)
+            let (action, rule) = Self.action(for: facts.decision, presence) {
+                rules.first($0, checked)
+            }
             return (action, action == .allow ? rule ?? challenge : rule)
         }
         var result = facts.decision
@@ -201,22 +213,22 @@ package struct Radar: Sendable {
         return (decision, own)
     }
 
+    /// - Parameter first: the merchant's first rule with an action that matches.
     private static func action(
-        for facts: ScreenedPayment, _ rules: RuleSet
+        for decision: RiskDecision, _ presence: ConfirmationContext,
+        first: (StoredRule.Action) -> StoredRule?
     ) -> (RiskDecision.Action, StoredRule?) {
-        if let rule = rules.first(.allow, facts) { return (.allow, rule) }
-        if facts.decision.findings.contains(.cardTesting) { return (.block, nil) }
-        if let rule = rules.first(.block, facts) { return (.block, rule) }
-        if facts.decision.level == .highest { return (.block, nil) }
-        if let rule = rules.first(.review, facts) { return (.review, rule) }
-        return (facts.decision.level == .elevated && !isCleared(facts) ? .review : .allow, nil)
-    }
-
-    /// Whether only a report at another merchant has raised the level, and 3-D Secure answers it.
-    private static func isCleared(_ facts: ScreenedPayment) -> Bool {
-        let decision = facts.decision
-        return decision.findings.contains(.reportedElsewhere) && facts.isAuthenticated
+        if let rule = first(.allow) { return (.allow, rule) }
+        if decision.findings.contains(.cardTesting) { return (.block, nil) }
+        if let rule = first(.block) { return (.block, rule) }
+        if decision.level == .highest { return (.block, nil) }
+        if let rule = first(.review) { return (.review, rule) }
+        guard decision.level == .elevated else { return (.allow, nil) }
+        // Where only a report at another merchant has raised the level, 3-D Secure answers it.
+        let isCleared =
+            decision.findings.contains(.reportedElsewhere) && decision.isAuthenticated(presence)
             && decision.assessment?.champion?.score ?? 0 < ScoreScale.elevated
+        return (isCleared ? .allow : .review, nil)
     }
 
     // MARK: Counting
@@ -288,7 +300,7 @@ package struct Radar: Sendable {
                 rows.append(OpaqueRow(account: row))
             }
         }
-        rows += histories.take(countMax: Self.rowCountMax)
+        for row in histories.take(countMax: Self.rowCountMax) { rows.append(row) }
         return rows
     }
 

@@ -13,7 +13,6 @@ package actor Screener: LoopActor {
     /// A confirmation with the decision about it.
     struct Screened {
         let command: PaymentCommand
-        fileprivate let instrument: Instrument
         fileprivate let screening: Screening
         fileprivate let at: Timestamp
     }
@@ -70,13 +69,28 @@ package actor Screener: LoopActor {
 
     /// Nil for a command that needs no screening.
     func screen(_ command: PaymentCommand, of payment: Payment) async -> Screened? {
-        guard case .confirm(let given, let context, let authenticates) = command,
+        guard needsScreening(command, of: payment) else { return nil }
+        if radar.profiles == nil { await loadProfiles(within: Self.profilePatience) }
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        let rules = if let known = ruleSets[owner] { known } else { await loadRules(owner) }
+        // Such a rule is accepted only in that version.
+        if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
+        if rules.readsCountry { host.noteInUse(.firewall) }
+        guard rules.needs.readsRecords else {
+            return decide(command, payment, rules, RuleRecords())
+        }
+        return decide(command, payment, rules, await sources.records(rules.needs, for: payment))
+    }
+
+    /// Not inlined, as `decide`: their large values would lie in the frame of the caller's awaits.
+    @inline(never)
+    private func needsScreening(_ command: PaymentCommand, of payment: Payment) -> Bool {
+        guard case .confirm(let given, let context, _) = command,
             let method = given ?? payment.method, !continues(payment, with: method)
-        else { return nil }
+        else { return false }
         if context.screening != nil { host.noteInUse(.radar) }
         if method.instrument.card?.historyKey ?? 0 != 0 { host.noteInUse(.sharedRisk) }
-        guard host.clusterVersion.supports(.radar) else { return nil }
-        return await screen(payment, method, context, authenticates)
+        return host.clusterVersion.supports(.radar)
     }
 
     /// Counts a confirmation that the payment has accepted, and returns its events: a blocked
@@ -88,8 +102,8 @@ package actor Screener: LoopActor {
             radar.countTrail(
                 payment, method, screened.screening,
                 customerEmail: sources.email(of: payment.terms.details.customer), at: screened.at)
+            radar.count(payment, method.instrument, screened.screening, at: screened.at)
         }
-        radar.count(payment, screened.instrument, screened.screening, at: screened.at)
         guard case .attemptStarted(let start)? = events.first, start.isBlocked else {
             return events
         }
@@ -138,19 +152,13 @@ package actor Screener: LoopActor {
             ?? false
     }
 
-    private func screen(
-        _ payment: Payment, _ method: PaymentMethodSnapshot, _ given: ConfirmationContext,
-        _ authenticates: Bool
-    ) async -> Screened {
-        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
-        if radar.profiles == nil { await loadProfiles(within: Self.profilePatience) }
-        let rules = if let known = ruleSets[owner] { known } else { await loadRules(owner) }
-        // Such a rule is accepted only in that version.
-        if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
-        if rules.readsCountry { host.noteInUse(.firewall) }
-        let records =
-            rules.needs.readsRecords
-            ? await sources.records(rules.needs, for: payment) : RuleRecords()
+    @inline(never)
+    private func decide(
+        _ command: PaymentCommand, _ payment: Payment, _ rules: RuleSet, _ records: RuleRecords
+    ) -> Screened? {
+        guard case .confirm(let named, let given, let authenticates) = command,
+            let method = named ?? payment.method
+        else { return nil }
         let email = sources.email(of: payment.terms.details.customer)
         let now = clock.now(isLive: payment.isLive)
         radar.hasSharedRisk = host.clusterVersion.supports(.sharedRisk)
@@ -164,7 +172,7 @@ package actor Screener: LoopActor {
         return Screened(
             command: .confirm(
                 method: method, context, authenticates: risk.findings.contains(.challenged)),
-            instrument: method.instrument, screening: screening, at: now)
+            screening: screening, at: now)
     }
 
     private func loadRules(_ owner: MerchantMode) async -> RuleSet {

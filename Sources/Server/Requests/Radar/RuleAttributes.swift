@@ -285,13 +285,17 @@ extension Condition {
     }
 }
 
-extension ScreenedPayment {
+extension RiskDecision {
     /// Whether the cardholder has to pass a challenge, or has passed one elsewhere.
-    package var isAuthenticated: Bool {
+    package func isAuthenticated(_ presence: ConfirmationContext) -> Bool {
         let proof = presence.authentication
-        return decision.findings.contains(.challenged)
+        return findings.contains(.challenged)
             || proof?.imported != nil && [2, 5].contains(proof?.indicator)
     }
+}
+
+extension ScreenedPayment {
+    var isAuthenticated: Bool { decision.isAuthenticated(presence) }
 }
 
 extension StoredRule {

@@ -1,12 +1,14 @@
-import Environment
-import Payments
-import Risk
+package import Environment
+package import Payments
+package import Risk
 
 /// Gathers the signals of a term's confirmations.
-struct SignalReader: Sendable {
+package struct SignalReader: Sendable {
     private var traces = RecentTraces()
 
-    mutating func read(
+    package init() {}
+
+    package mutating func read(
         _ seen: Observation, _ method: PaymentMethodSnapshot, _ terms: PaymentTerms,
         _ payer: Payer, atlas: (any AddressAtlas)?
     ) -> Signals {
