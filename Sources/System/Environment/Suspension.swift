@@ -9,10 +9,10 @@ import Synchronization
 // A standard continuation that is resumed after its task was suspended continues in Swift's global
 // pool first, and from there on the actor's executor (Swift 6.3.1): two context switches, 13 to 40
 // µs, and an order that no seed decides. Here the task waits in the queue of an executor of its
-// own, a gate; the resumption runs it from there, and it returns to the loop's queue. That costs
-// well under a microsecond, and never leaves the thread.
+// own, a gate, and the resumption moves it to the loop's queue. That costs well under a
+// microsecond, and never leaves the thread.
 //
-//   closed ── the task comes ──▶ parked ── open ──▶ open, and the task runs
+//   closed ── the task comes ──▶ parked ── open ──▶ open, and the task is ready
 //      └───── open ──▶ open ── the task comes, or asks before ──▶ it goes on
 
 /// The right to resume a suspended task, once. On the loop of the task.
@@ -26,7 +26,7 @@ public struct Resumption<Value: Sendable>: Sendable {
 
     /// Lets the task go on with `value`. A second call ends the process.
     @inlinable
-    public func resume(returning value: Value) {
+    public func resume(returning value: consuming Value) {
         gate.open(with: value)
     }
 }
@@ -41,16 +41,25 @@ extension Resumption where Value == Void {
 extension NodeLoop {
     /// Suspends the caller, an actor on this loop, until the resumption that `body` is given is
     /// used. From elsewhere it ends the process.
-    @inlinable
+    @inlinable @inline(__always)
     public func suspend<Value: Sendable>(
         _ body: (Resumption<Value>) -> Void
     ) async -> Value {
-        checkIsolated()
-        let gate = ValueGate<Value>()
-        body(Resumption(gate: gate))
-        if !gate.isOpen { await Passage(gate: gate).pass() }
-        return gate.value
+        await suspendTask(on: self, body)
     }
+}
+
+/// Outside the protocol, whose methods cannot be specialized for `any NodeLoop`: each call would
+/// look up the types of its gate.
+@inlinable
+func suspendTask<Value: Sendable>(
+    on loop: any NodeLoop, _ body: (Resumption<Value>) -> Void
+) async -> Value {
+    loop.checkIsolated()
+    let gate = ValueGate<Value>(loop: loop)
+    body(Resumption(gate: gate))
+    if !gate.isOpen { await Passage(gate: gate).pass() }
+    return gate.takeValue()
 }
 
 /// An executor for one job, which waits until the gate is opened.
@@ -59,42 +68,28 @@ extension NodeLoop {
 /// used there; there are no other references to the gate.
 @usableFromInline
 class Gate: SerialExecutor, @unchecked Sendable {
-    private enum State {
-        case closed
-        /// The task waits.
-        case parked(UnownedJob)
-        case open
+    @usableFromInline let loop: any NodeLoop
+    @usableFromInline final var isOpen = false
+    /// The task, while it waits.
+    @usableFromInline final var parked: UnownedJob?
+
+    @inlinable
+    init(loop: any NodeLoop) {
+        self.loop = loop
     }
 
-    private var state = State.closed
-
+    /// The task's next step on the gate does nothing, so the loop may run it.
     @usableFromInline
-    init() {}
-
-    @usableFromInline
-    var isOpen: Bool {
-        if case .open = state { true } else { false }
-    }
-
-    @usableFromInline
-    func open() {
-        let before = state
-        state = .open
-        switch before {
-        case .closed: break
-        case .parked(let job): job.runSynchronously(on: asUnownedSerialExecutor())
-        case .open: preconditionFailure("a task was resumed twice")
-        }
+    final func open() {
+        precondition(!isOpen, "a task was resumed twice")
+        isOpen = true
+        if let job = parked.take() { loop.enqueue(ExecutorJob(job)) }
     }
 
     @usableFromInline
-    func enqueue(_ job: consuming ExecutorJob) {
-        let job = UnownedJob(job)
-        switch state {
-        case .closed: state = .parked(job)
-        case .open: job.runSynchronously(on: asUnownedSerialExecutor())
-        case .parked: preconditionFailure("two tasks wait at one gate")
-        }
+    final func enqueue(_ job: consuming ExecutorJob) {
+        precondition(parked == nil, "two tasks wait at one gate")
+        if isOpen { loop.enqueue(job) } else { parked = UnownedJob(job) }
     }
 }
 
@@ -106,21 +101,22 @@ final class ValueGate<Value: Sendable>: Gate, @unchecked Sendable {
     @usableFromInline var given: Value?
 
     @inlinable
-    override init() {
-        super.init()
+    override init(loop: any NodeLoop) {
+        super.init(loop: loop)
     }
 
     /// The value of an open gate.
     @inlinable
-    var value: Value {
-        guard let given else { preconditionFailure("a task passed a gate that is not open") }
-        return given
+    func takeValue() -> Value {
+        guard let value = given.take() else {
+            preconditionFailure("a task passed a gate that is not open")
+        }
+        return value
     }
 
     @inlinable
-    func open(with value: Value) {
-        precondition(!isOpen, "a task was resumed twice")
-        given = value
+    func open(with value: consuming Value) {
+        given = consume value
         open()
     }
 }
