@@ -46,6 +46,8 @@ import Transport
             let after = loop.counters
             // One hand-over brings the caller's task here; a thousand suspensions bring none.
             #expect(after.wakeups - before.wakeups <= 2)
+            // Each resumption is one job of the loop.
+            #expect(after.jobs - before.jobs <= 1002)
         }
     }
 

@@ -17,7 +17,8 @@ private final class Codes {
     }
 
     func take(_ id: String, now: MonotonicInstant) -> Secret<[UInt8]>? {
-        store.take(id, now: now)
+        defer { store.remove(id) }
+        return store.peek(id, now: now)
     }
 
     func peek(_ id: String, now: MonotonicInstant) -> Secret<[UInt8]>? {

@@ -161,7 +161,9 @@ public struct PaymentInput: Hashable, Sendable {
     public let first: PaymentCommand?
     public var command: PaymentCommand?
 
-    public init(_ command: PaymentCommand?, _ facts: ProcessorFacts? = nil, of attempt: Int = 0) {
+    public init(_ command: PaymentCommand?) { (first, self.command) = (nil, command) }
+
+    public init(_ command: PaymentCommand?, _ facts: ProcessorFacts?, of attempt: Int = 0) {
         first = facts.map { .processor(.identified(attempt: attempt, $0)) }
         self.command = command
     }

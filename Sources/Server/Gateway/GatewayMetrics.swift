@@ -5,7 +5,7 @@ package import Primitives
 public import Telemetry
 
 /// The gateway's metrics.
-public struct GatewayMetrics: Sendable {
+public final class GatewayMetrics: Sendable {
     let registry: MetricRegistry
     let links: LinkMetrics
     private let events: MetricRegistry.Counter

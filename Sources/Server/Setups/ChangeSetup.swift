@@ -139,7 +139,7 @@ struct ChangeSetup: RecordCommand {
         if case .new(let new) = order.method {
             // An entry has one version of a record.
             facts.removeAll { $0 == .methodCreated(method) }
-            ready = await methods.register(new, owner: ready.owner)
+            ready = methods.register(new, owner: ready.owner)
         }
         do {
             let accepted = order.presence?.regional?.mandate

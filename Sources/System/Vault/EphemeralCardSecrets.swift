@@ -3,7 +3,7 @@ public import Primitives
 /// Card verification codes between a payment's beginning and its final outcome: in memory only,
 /// encrypted to a key that ends with this value, for 15 minutes at most.
 ///
-/// There is one owner: the value cannot be copied. A code's ciphertext is wiped when it is taken,
+/// There is one owner: the value cannot be copied. A code's ciphertext is wiped when it is removed,
 /// replaced or expired; OpenSSL wipes the key at the end of the value, and without it the
 /// ciphertexts are useless. A crash loses every code, by design: the payment continues without.
 /// `CardKey` lists the limits of wiping.
@@ -28,7 +28,7 @@ public struct EphemeralCardSecrets: ~Copyable {
     private let countLimit: Int
     private var entries: [String: Entry] = [:]
     /// Numbers and ids in the order of putting, which is that of the deadlines. An entry whose
-    /// number is no longer that of its id was taken or replaced.
+    /// number is no longer that of its id was removed or replaced.
     private var order: [(number: UInt64, id: String)] = []
     private var orderStart = 0
     private var lastNumber: UInt64 = 0
@@ -70,13 +70,6 @@ public struct EphemeralCardSecrets: ~Copyable {
         compact()
     }
 
-    /// The code of the payment `id`, which the store forgets; nil when there is none, or no longer.
-    public mutating func take(_ id: String, now: MonotonicInstant) -> Secret<[UInt8]>? {
-        let code = peek(id, now: now)
-        remove(id)
-        return code
-    }
-
     /// The code of the payment `id`, which the store keeps; nil when there is none, or no longer.
     public func peek(_ id: String, now: MonotonicInstant) -> Secret<[UInt8]>? {
         guard let entry = entries[id], now < entry.deadline else { return nil }
@@ -103,7 +96,8 @@ public struct EphemeralCardSecrets: ~Copyable {
         return expiredCount
     }
 
-    private mutating func remove(_ id: String) {
+    /// Wipes the code of the payment `id` without opening it.
+    public mutating func remove(_ id: String) {
         guard let index = entries.index(forKey: id) else { return }
         wipe(&entries.values[index].sealed)
         entries.remove(at: index)

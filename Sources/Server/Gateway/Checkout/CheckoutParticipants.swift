@@ -78,7 +78,7 @@ struct FormParticipant: PaymentParticipant {
             return await shard.setups?.run(order, request, in: context) ?? .failure(.unavailable)
         }
         if await context.isBlocked(new.instrument) { return .failure(.cardBlocked) }
-        let method = await MethodResolver(context).register(new)
+        let method = MethodResolver(context).register(new)
         let storesCard =
             payment.details.futureUsage != nil && (terms.customer != nil || terms.createsCustomer)
         let credential = StoredCredential(
@@ -101,7 +101,7 @@ struct FormParticipant: PaymentParticipant {
             let payments = PaymentCommands(shard, request, key)
             var order = payments.order(command, on: PaymentID(stem: form.session.intent))
             (order.facts, order.participant) = ([.methodCreated(method)], self)
-            return await payments.run(order)
+            return await payments.run(&order)
         }
     }
 

@@ -1,4 +1,5 @@
 import Cluster
+import Environment
 package import Payments
 import Primitives
 
@@ -14,17 +15,27 @@ package struct MethodResolver {
         _ source: MethodSource?, for customer: CustomerID?, _ facts: inout [ShardEvent]
     ) async throws(Refusal) -> PaymentMethodSnapshot? {
         switch source {
-        case nil:
-            return nil
-        case .stored(let id):
-            guard let method = await context.method(id) else { throw .noSuchPaymentMethod(id) }
-            try await check(method, paysFor: customer)
-            return method.snapshot
-        case .new(let new):
-            let method = await register(new)
-            facts.append(.methodCreated(method))
-            return method.snapshot
+        case nil: return nil
+        case .stored(let id): return try await snapshot(of: id, for: customer)
+        case .new(let new): return add(new, to: &facts)
         }
+    }
+
+    @inline(never)
+    private func snapshot(of id: PaymentMethodID, for customer: CustomerID?) async throws(Refusal)
+        -> PaymentMethodSnapshot
+    {
+        guard let method = await context.method(id) else { throw .noSuchPaymentMethod(id) }
+        try await check(method, paysFor: customer)
+        return method.snapshot
+    }
+
+    @inline(never)
+    private func add(_ new: NewPaymentMethod, to facts: inout [ShardEvent]) -> PaymentMethodSnapshot
+    {
+        let method = register(new)
+        facts.append(.methodCreated(method))
+        return method.snapshot
     }
 
     /// The same for a payment that exists, which may have a method already. That of a customer may
@@ -61,8 +72,8 @@ package struct MethodResolver {
 
     package func register(
         _ new: NewPaymentMethod, owner: PaymentMethod.Owner = .none
-    ) async -> PaymentMethod {
-        if let code = new.verificationCode { await shard.codes.keep(code, of: new.id) }
+    ) -> PaymentMethod {
+        if let code = new.verificationCode { shard.codes.onLoop { $0.keep(code, of: new.id) } }
         if new.instrument.regional != nil { shard.host.noteInUse(.regionalMethods) }
         // A processor's page serves one attempt, and no customer keeps it.
         let owner = new.instrument == .processorPage ? .detached : owner
@@ -78,7 +89,7 @@ package struct MethodResolver {
     ) async throws(Refusal) -> PaymentMethod {
         let method: PaymentMethod
         switch source {
-        case .new(let new): method = await register(new, owner: .customer(customer))
+        case .new(let new): method = register(new, owner: .customer(customer))
         case .stored(let id):
             guard let stored = await context.method(id) else { throw .noSuchPaymentMethod(id) }
             guard stored.instrument.kind.rules?.isReusable != false else {
@@ -102,9 +113,7 @@ package struct MethodResolver {
         case .detached: throw .object(.methodWasDetached(method.id))
         case .customer(let owner):
             // Deleting a customer takes its methods away.
-            guard await context.customer(owner)?.details != nil else {
-                throw .object(.methodWasDetached(method.id))
-            }
+            guard await context.has(owner) else { throw .object(.methodWasDetached(method.id)) }
             guard owner == customer else { throw .object(.otherCustomer(method.id, owner)) }
         }
     }

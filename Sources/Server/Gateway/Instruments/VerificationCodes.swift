@@ -36,10 +36,7 @@ package actor VerificationCodes: LoopActor {
     }
 
     /// Wipes a code that was sent, or may have been.
-    package func drop(of method: PaymentMethodID) {
-        var code = secrets.take(method.stem.text, now: loop.now)
-        code?.wipe()
-    }
+    package func drop(of method: PaymentMethodID) { secrets.remove(method.stem.text) }
 
     /// Wipes codes that were not used in time.
     func expire() { secrets.expire(loop.now) }

@@ -17,7 +17,7 @@ package actor Decider: LoopActor {
     }
 
     private let replica: Replica<GatewayMachine>
-    private var host: ShardHost { replica.host }
+    private nonisolated var host: ShardHost { replica.host }
     private let options: GatewayOptions
     private let clock: ShardClock
     private let routing: LinkChooser
@@ -27,7 +27,7 @@ package actor Decider: LoopActor {
     nonisolated let law: LawClerk
     /// Set in a restored shard.
     private var mayRepeatLost: (@Sendable (Payment) -> Bool)?
-    private var lawful: LawfulDecisions {
+    private nonisolated var lawful: LawfulDecisions {
         LawfulDecisions(decider: self, screener: screener, routing: routing)
     }
 
@@ -57,32 +57,49 @@ package actor Decider: LoopActor {
     /// approval that its decision blocks is reversed.
     ///
     /// - Parameter deferring: set for a confirmation that is to be deferred, and not sent.
-    func decide(
+    nonisolated func decide(
         _ payment: Payment, _ given: PaymentCommand, deferring: DeferralSteps? = nil
     ) async -> Result<[PaymentEvent], Refusal> {
-        if given.asksForMoney, law.mayHaveLaw,
-            let ruled = await lawful.decide(payment, given, deferring)
+        if given.asksForMoney,
+            let decision = await decideScreened(payment, given, deferring)
         {
-            return ruled
+            return decision
         }
-        var command = payment.screened(given)
-        // Every card that a processor describes to a payment passes here once.
-        if case .processor(.identified(let attempt, var facts)) = command, let card = facts.card {
-            facts.card = card.fingerprinted(for: payment.merchant)
-            command = .processor(.identified(attempt: attempt, facts))
-        }
-        if let screened = await screener.screen(command, of: payment) {
-            let decision = await decideWithinBalance(payment, screened.command, deferring)
-            return decision.map { events in
-                screener.onLoop { $0.count(screened, of: payment, events) }
-            }
-        }
+        let command = Self.completed(given, for: payment)
         let decision = await decideWithinBalance(payment, command, deferring)
         if case .success(let events) = decision, !events.isEmpty {
-            screener.onLoop { $0.countDecline(in: command, of: payment) }
-            screener.onLoop { $0.countAnswers(events, of: payment) }
+            screener.onLoop {
+                $0.countDecline(in: command, of: payment)
+                $0.countAnswers(events, of: payment)
+            }
         }
         return decision
+    }
+
+    /// Nil for a command that neither rule packs nor the screening concern.
+    @inline(never)
+    private nonisolated func decideScreened(
+        _ payment: Payment, _ command: PaymentCommand, _ deferring: DeferralSteps?
+    ) async -> Result<[PaymentEvent], Refusal>? {
+        if law.mayHaveLaw, let ruled = await lawful.decide(payment, command, deferring) {
+            return ruled
+        }
+        guard let screened = await screener.screen(command, of: payment) else { return nil }
+        let decision = await decideWithinBalance(payment, screened.command, deferring)
+        return decision.map { events in
+            screener.onLoop { $0.count(screened, of: payment, events) }
+        }
+    }
+
+    /// An answer with the screening's verdict on it, and a card with its fingerprint.
+    @inline(never)
+    private static func completed(_ given: PaymentCommand, for payment: Payment) -> PaymentCommand {
+        let command = payment.screened(given)
+        // Every card that a processor describes to a payment passes here once.
+        guard case .processor(.identified(let attempt, var facts)) = command, let card = facts.card
+        else { return command }
+        facts.card = card.fingerprinted(for: payment.merchant)
+        return .processor(.identified(attempt: attempt, facts))
     }
 
     /// The same for a setup intent.
@@ -190,22 +207,49 @@ package actor Decider: LoopActor {
     }
 
     /// - Parameter time: that of a ruling, so that its attempt bears the same side of midnight.
-    func decideWithinBalance(
+    nonisolated func decideWithinBalance(
         _ payment: Payment, _ command: PaymentCommand, _ deferring: DeferralSteps? = nil,
         at time: Timestamp? = nil
     ) async -> Result<[PaymentEvent], Refusal> {
         if let deferring { return await deferring.decide(payment, command, at: time) }
-        let account = await replica.account(payment.merchant)
+        let terms = terms(of: await replica.account(payment.merchant), for: payment)
+        guard terms.converts || terms.limit != nil else {
+            return onLoop { $0.decide(payment, command, terms, nil, refundMaximum: nil, at: time) }
+        }
+        return await decide(payment, command, terms, at: time)
+    }
+
+    /// The parts of a merchant's settings that a decision needs.
+    private struct MerchantTerms {
+        let fees: FeeSchedule
+        let country: Country?
+        /// The balance's limit, in the payment's settlement currency.
+        let limit: Int64?
+        let settlement: SettlementTerms?
+        let converts: Bool
+    }
+
+    @inline(never)
+    private nonisolated func terms(of account: Account?, for payment: Payment) -> MerchantTerms {
         let fees = account?.settings.fees ?? options.fees
-        let country = options.profile(of: payment.merchant, account).country
         let wanted =
             account.map { $0.settings.balanceLimit(isLive: payment.isLive) }
             ?? options.balanceLimits[payment.merchant, isLive: payment.isLive]
-        let terms = account?.settings.settlement
-        let converts =
-            payment.needsRates(for: fees) || terms?.converts(payment.terms.amount.currency) == true
-        let rates = converts ? await converter(terms, isLive: payment.isLive) : nil
-        if converts, rates == nil {
+        let settlement = account?.settings.settlement
+        return MerchantTerms(
+            fees: fees, country: options.profile(of: payment.merchant, account).country,
+            limit: wanted?.minorUnits(in: payment.settlementCurrency), settlement: settlement,
+            converts: payment.needsRates(for: fees)
+                || settlement?.converts(payment.terms.amount.currency) == true)
+    }
+
+    /// Decides with rates, or within a limit.
+    @inline(never)
+    private func decide(
+        _ payment: Payment, _ command: PaymentCommand, _ terms: MerchantTerms, at time: Timestamp?
+    ) async -> Result<[PaymentEvent], Refusal> {
+        let rates = terms.converts ? await converter(terms.settlement, isLive: payment.isLive) : nil
+        if terms.converts, rates == nil {
             switch command {
             // As while a link is down, the caller is told to retry.
             case .confirm, .authenticated(_, _?), .deferral(.send):
@@ -213,30 +257,28 @@ package actor Decider: LoopActor {
             default: break
             }
         }
-        guard let limit = wanted?.minorUnits(in: payment.settlementCurrency) else {
-            return decide(
-                payment, command, in: country, fees: fees, rates, refundMaximum: nil, at: time)
+        guard let limit = terms.limit else {
+            return decide(payment, command, terms, rates, refundMaximum: nil, at: time)
         }
         let quote = rates?.quote(for: payment) ?? payment.conversion?.latest
         return await reserves.decide(command, on: payment, limit: limit) { allowed in
             let maximum = quote?.largestAmount(within: allowed) ?? allowed
             return onLoop {
-                $0.decide(
-                    payment, command, in: country, fees: fees, rates, refundMaximum: maximum,
-                    at: time)
+                $0.decide(payment, command, terms, rates, refundMaximum: maximum, at: time)
             }
         }
     }
 
     /// Synchronous, so that nothing can change meanwhile.
+    @inline(never)
     private func decide(
-        _ payment: Payment, _ command: PaymentCommand, in country: Country?, fees: FeeSchedule,
+        _ payment: Payment, _ command: PaymentCommand, _ terms: MerchantTerms,
         _ converter: Converter?, refundMaximum: Int64?, at time: Timestamp?
     ) -> Result<[PaymentEvent], Refusal> {
-        let (link, route) = routing.route(command, of: payment, merchantCountry: country)
+        let (link, route) = routing.route(command, of: payment, merchantCountry: terms.country)
         let currencies = link.flatMap { routing.links?.options(of: $0)?.currencies }
         var context = DecisionContext(
-            now: time ?? clock.now(isLive: payment.isLive), link: link, fees: fees,
+            now: time ?? clock.now(isLive: payment.isLive), link: link, fees: terms.fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard,
             route: route.map(storable), clusterVersion: host.clusterVersion)

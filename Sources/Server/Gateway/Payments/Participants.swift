@@ -3,12 +3,6 @@ import Primitives
 
 /// The participants of one step of a payment, and the lanes that they hold. Loop only.
 final class Participants {
-    /// Their facts, and so their events, come in this order.
-    private static let standing: [any PaymentParticipant] = [
-        SurplusParticipant(), SavedCardParticipant(), SessionParticipant(), AdoptionParticipant(),
-        EndedWaitsParticipant(), StandInParticipant(), DoubleParticipant(),
-    ]
-
     private let members: [any PaymentParticipant]
     private let shard: ShardGateway
     private var lanes: [Lane] = []
@@ -18,7 +12,27 @@ final class Participants {
         (self.members, self.shard) = (members, shard)
     }
 
+    /// Their facts, and so their events, come in this order. Each is asked by its own type, which
+    /// takes a comparison or two.
+    private static func standing(in payment: Payment, of shard: ShardGateway)
+        -> [any PaymentParticipant]
+    {
+        var members: [any PaymentParticipant] = []
+        func ask(_ one: some PaymentParticipant) {
+            if one.takesPart(in: payment, of: shard) { members.append(one) }
+        }
+        ask(SurplusParticipant())
+        ask(SavedCardParticipant())
+        ask(SessionParticipant())
+        ask(AdoptionParticipant())
+        ask(EndedWaitsParticipant())
+        ask(StandInParticipant())
+        ask(DoubleParticipant())
+        return members
+    }
+
     /// Nil for a payment without any, which allocates nothing here.
+    @inline(never)
     static func of(
         _ payment: Payment, and own: (any PaymentParticipant)? = nil, in shard: ShardGateway
     ) -> Participants? {
@@ -28,16 +42,14 @@ final class Participants {
         {
             members.append(one)
         }
-        for one in standing where one.takesPart(in: payment, of: shard) { members.append(one) }
+        for one in standing(in: payment, of: shard) { members.append(one) }
         return members.isEmpty ? nil : Participants(members, shard)
     }
 
     /// Whether one of them needs a step after another holder of the payment's lane.
     static func follow(_ payment: Payment, in shard: ShardGateway) -> Bool {
         payment.terms.details.invoice != nil
-            || standing.contains {
-                $0.takesPart(in: payment, of: shard) && $0.followsOthers(on: payment)
-            }
+            || standing(in: payment, of: shard).contains { $0.followsOthers(on: payment) }
     }
 
     /// Takes the lanes of a command, and has it checked.

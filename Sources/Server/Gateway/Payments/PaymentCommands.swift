@@ -1,5 +1,6 @@
 import Clearing
 import Cluster
+import Connectors
 import Environment
 package import Links
 package import Payments
@@ -28,18 +29,30 @@ struct PaymentCommands {
     func run(_ command: PaymentCommand, on payment: PaymentID) async -> CommandReply {
         var order = order(command, on: payment)
         order.browser = request.browser
-        return await run(order)
+        return await run(&order)
     }
 
-    func run(_ order: PaymentOrder) async -> CommandReply {
-        let actor = await shard.transaction(order.payment)
-        let reply = await actor.decideAndCommit(order)
-        await shard.passivate(actor)
+    func run(_ order: inout PaymentOrder) async -> CommandReply {
+        let actor = shard.onLoop { [id = order.payment] in $0.transaction(id) }
+        let reply = await actor.decideAndCommit(&order)
+        shard.onLoop { $0.passivate(actor) }
         if case .outcome(.declined(let payment, let attempt), _) = reply {
             await shard.declines.add(
-                payment.attempts[attempt].method.instrument, of: context.merchant)
+                payment.attempts[attempt].start.method.instrument, of: context.merchant)
         }
         return reply
+    }
+
+    /// Asks the processor about a browser's return, and replies with the payment.
+    func resume(_ id: PaymentID, with result: String) async -> CommandReply {
+        guard await context.payment(id) != nil else {
+            return await context.refuse(.noSuchPayment(id))
+        }
+        await ProcessorWatch(shard: shard, id: id).ask(.resume(result: result))
+        guard let payment = await shard.replica.payment(id), shard.mayAct else {
+            return .failure(.unavailable)
+        }
+        return .outcome(.payment(payment), replayOf: nil)
     }
 
     /// Runs a capture or cancel. It is answered once it is committed, so the processor is first
@@ -52,7 +65,7 @@ struct PaymentCommands {
     }
 
     func createMethod(_ new: NewPaymentMethod) async -> CommandReply {
-        let method = await MethodResolver(context).register(new)
+        let method = MethodResolver(context).register(new)
         if case .payer(let payer) = request.browser { await shard.payers.keep(payer, of: new.id) }
         let facts: [ShardEvent] = [
             .methodCreated(method), .keyCompleted(key, .paymentMethod(method.id), payment: nil),
@@ -73,61 +86,86 @@ struct PaymentCommands {
         }
     }
 
+    @inline(never)
     func create(
         _ new: NewPayment, with participant: (any PaymentParticipant)? = nil
     ) async throws(Refusal) -> CommandReply {
         var facts: [ShardEvent] = []
-        var terms = new.terms
-        let customer = terms.details.customer
-        try await context.requireCustomer(customer)
-        let method = try await MethodResolver(context).resolve(new.method, for: customer, &facts)
-        if terms.details.methods?.kinds.isEmpty ?? (terms.details.automaticMethods != nil) {
-            terms.details.methods = try await MethodKinds(context).unnamedMethods(of: new.terms)
-        }
-        if let method, let refusal = MethodRefusal(of: method.instrument, under: terms) {
-            throw .object(.method(refusal))
-        }
-        let (merchant, now) = (context.merchant, shard.clock.now(isLive: request.isLive))
+        let (terms, method) = try await resolve(new, &facts)
+        let now = shard.clock.now(isLive: request.isLive)
         let id: PaymentID
         do {
             id = try await PaymentIdentity(shard: shard, owner: context.owner)
                 .id(of: new, key.claim, at: now)
         } catch { return .failure(.adopted(error.id)) }
         let creation = PaymentCreated(
-            id: id, merchant: merchant, isLive: request.isLive, at: now,
+            id: id, merchant: context.merchant, isLive: request.isLive, at: now,
             terms: terms, clientSecret: Base62.random(25, from: shard.random), method: method)
         if case .failure(let refusal) = Payment.decideCreate(creation) { throw refusal }
-        guard new.confirm else {
-            // A restored shard may be adopting a payment under this id.
-            let lanes: [Lane] = shard.onLoop { $0.openedAt } == nil ? [] : [.payment(id)]
-            for lane in lanes { await shard.lanes.enter(lane) }
-            defer { shard.lanes.leave(lanes) }
-            if !lanes.isEmpty, await shard.replica.payment(id) != nil {
-                return .failure(.adopted(id))
-            }
-            facts.append(
-                .payment(PaymentScope(Payment(creation)), base: 0, events: [.created(creation)]))
-            facts.append(.keyCompleted(key, .payment, payment: creation.id))
-            guard await shard.propose(facts) else { return .failure(.unavailable) }
-            return .outcome(.payment(Payment(creation)), replayOf: nil)
-        }
+        guard new.confirm else { return await store(creation, after: facts) }
         if let method, await context.isBlocked(method.instrument) { return .failure(.cardBlocked) }
-        var presence = new.presence
-        if let method, terms.details.methods != nil || presence?.regional != nil {
-            presence = try await MethodKinds(context).presence(
-                presence, paying: terms, with: method, facts)
-        }
-        switch await confirmation(
-            nil, presence, charging: method?.instrument, stored: new.method?.storedID,
-            new.terms.details)
-        {
+        switch try await confirmation(of: new, creation, facts) {
         case .failure(let reason): return context.reply(toUnserved: reason)
         case .success(let command):
-            var order = order(command, on: creation.id)
+            var order = order(command, on: id)
             (order.facts, order.creation, order.participant) = (facts, creation, participant)
             if new.needsCharge { order.deferral = .forbidden }
-            return await run(order)
+            return await run(&order)
         }
+    }
+
+    /// The terms of a new payment with the kinds of methods that it takes, and its method.
+    @inline(never)
+    private func resolve(_ new: NewPayment, _ facts: inout [ShardEvent]) async throws(Refusal)
+        -> (PaymentTerms, PaymentMethodSnapshot?)
+    {
+        var terms = new.terms
+        let details = terms.details
+        try await context.requireCustomer(details.customer)
+        let method = try await MethodResolver(context).resolve(
+            new.method, for: details.customer, &facts)
+        if details.methods?.kinds.isEmpty ?? (details.automaticMethods != nil) {
+            let methods = try await MethodKinds(context).unnamedMethods(of: terms)
+            if methods != details.methods { terms.details.methods = methods }
+        }
+        if let method, let refusal = MethodRefusal(of: method.instrument, under: terms) {
+            throw .object(.method(refusal))
+        }
+        return (terms, method)
+    }
+
+    /// Commits a new payment that is not confirmed.
+    @inline(never)
+    private func store(_ creation: PaymentCreated, after earlier: [ShardEvent]) async
+        -> CommandReply
+    {
+        let (id, payment) = (creation.id, Payment(creation))
+        // A restored shard may be adopting a payment under this id.
+        let lanes: [Lane] = shard.onLoop { $0.openedAt } == nil ? [] : [.payment(id)]
+        for lane in lanes { await shard.lanes.enter(lane) }
+        defer { shard.lanes.leave(lanes) }
+        if !lanes.isEmpty, await shard.replica.payment(id) != nil { return .failure(.adopted(id)) }
+        var facts = earlier
+        facts.append(.payment(PaymentScope(payment), base: 0, events: [.created(creation)]))
+        facts.append(.keyCompleted(key, .payment, payment: id))
+        guard await shard.propose(facts) else { return .failure(.unavailable) }
+        return .outcome(.payment(payment), replayOf: nil)
+    }
+
+    @inline(never)
+    private func confirmation(of new: NewPayment, _ creation: PaymentCreated, _ facts: [ShardEvent])
+        async throws(Refusal) -> Result<PaymentCommand, UnservedConfirmation>
+    {
+        var presence = new.presence
+        if creation.terms.details.methods != nil || presence?.regional != nil,
+            let method = creation.method
+        {
+            presence = try await MethodKinds(context).presence(
+                presence, paying: creation.terms, with: method, facts)
+        }
+        let stored = await storedCard(new.method?.storedID)
+        return confirmation(
+            nil, presence, charging: creation.method?.instrument, stored: stored, new.terms)
     }
 
     func confirm(
@@ -139,7 +177,7 @@ struct PaymentCommands {
         let found = await context.payment(payment)
         let instrument = found.flatMap { method ?? $0.method }?.instrument
         if let instrument, await context.isBlocked(instrument) { return .failure(.cardBlocked) }
-        let stored = source == nil ? found?.method?.id : source?.storedID
+        let stored = await storedCard(source == nil ? found?.method?.id : source?.storedID)
         var terms = found?.terms
         if case .update(let update) = request.browser {
             terms = terms.map { update.applied(to: $0, $0.details.judgement) }
@@ -158,14 +196,12 @@ struct PaymentCommands {
             }
             return .outcome(.refused(status, found), replayOf: nil)
         }
-        switch await confirmation(
-            method, presence, charging: instrument, stored: stored, terms?.details ?? .none)
-        {
+        switch confirmation(method, presence, charging: instrument, stored: stored, terms) {
         case .failure(let reason): return context.reply(toUnserved: reason)
         case .success(let command):
             var order = order(command, on: payment)
             (order.facts, order.browser) = (facts, request.browser)
-            return await run(order)
+            return await run(&order)
         }
     }
 
@@ -185,7 +221,7 @@ struct PaymentCommands {
         }
         var order = order(.update(update, method: method), on: payment)
         order.facts = facts
-        return await run(order)
+        return await run(&order)
     }
 
     func refund(
@@ -224,15 +260,25 @@ struct PaymentCommands {
         return reply
     }
 
+    private typealias StoredCard = (id: PaymentMethodID, networkTransactionID: String?)
+
+    @inline(never)
+    private func storedCard(_ id: PaymentMethodID?) async -> StoredCard? {
+        guard let id else { return nil }
+        return (id, await shard.replica.method(id)?.networkTransactionID)
+    }
+
     /// The issuer is told who initiates a payment with a customer's stored card, and how it was
     /// stored.
+    @inline(never)
     private func confirmation(
         _ method: PaymentMethodSnapshot?, _ presence: ConfirmationContext?,
-        charging instrument: Instrument?, stored: PaymentMethodID?, _ details: TermsDetails
-    ) async -> Result<PaymentCommand, UnservedConfirmation> {
+        charging instrument: Instrument?, stored: StoredCard?, _ terms: PaymentTerms?
+    ) -> Result<PaymentCommand, UnservedConfirmation> {
+        let details = terms?.details ?? .none
         var presence = presence ?? ConfirmationContext(declinesOnAction: true)
         if let stored, presence.screening == nil, !presence.isOffSession,
-            let payer = await shard.payers.payer(of: stored)
+            let payer = shard.payers.onLoop({ $0.payer(of: stored.id) })
         {
             presence.screening = Screening(payer)
         }
@@ -240,12 +286,10 @@ struct PaymentCommands {
             details.customer != nil && (stored != nil || details.futureUsage != nil)
             || instrument?.card?.custody.reference != nil
         if isKept, presence.credential == nil, instrument?.regional == nil {
-            var earlier: PaymentMethod?
-            if let stored { earlier = await shard.replica.method(stored) }
             presence = presence.with(
                 StoredCredential(
                     initiator: presence.isOffSession ? .merchant : .cardholder,
-                    networkTransactionID: earlier?.networkTransactionID))
+                    networkTransactionID: stored?.networkTransactionID))
         }
         return context.offer.confirmation(
             method, charging: instrument, presence, details,

@@ -100,6 +100,7 @@ package struct PaymentOrder: Sendable {
     package var deferral = Deferral.allowed
 
     /// The events that precede those of the command, and the payment after them.
+    @inline(never)
     func prelude(on payment: Payment, in shard: ShardGateway) async throws(Refusal)
         -> (Payment, [PaymentEvent])
     {

@@ -12,12 +12,13 @@ import Telemetry
 // the outbox. Nothing is decided here: each result is an input of the payment.
 
 extension TransactionActor {
+    typealias BegunRequest = (request: AcquirerRequest, window: SendWindow)
+
     /// Starts the work that a commit of this process made due. Only the command that committed a
     /// request starts it: a request that is found pending may have been sent, and is never sent
     /// again.
-    func startWork(
-        _ payment: Payment, begun: (request: AcquirerRequest, window: SendWindow)? = nil
-    ) {
+    @inline(never)
+    func startWork(_ payment: Payment, begun: BegunRequest? = nil) {
         if let begun {
             runningRequestCount += 1
             Task { await self.runRequest(payment, begun.request, begun.window) }
@@ -29,6 +30,21 @@ extension TransactionActor {
         if payment.surpluses.contains(where: { $0.isDue }), !isReturningSurpluses {
             isReturningSurpluses = true
             Task { await self.returnSurpluses() }
+        }
+    }
+
+    /// Follows the commit of an input's events.
+    @inline(never)
+    func follow(
+        _ events: [PaymentEvent], from payment: Payment, to after: Payment, _ begun: BegunRequest?
+    ) {
+        shard.metrics.attemptsEnded(by: events, of: after)
+        ReversalNotices(shard: shard, payment: after).tell(events)
+        startWork(after, begun: begun)
+        if events.contains(where: { $0.isAcceptance }) {
+            ProcessorWatch(shard: shard, id: id).start(after)
+        } else if payment.awaitedAttempt != nil, after.awaitedAttempt == nil {
+            shard.payerWatch.onLoop { $0.drop(id) }
         }
     }
 
@@ -51,38 +67,12 @@ extension TransactionActor {
     }
 
     /// Keeps the parts of a confirmation that its further attempts need, and the log lacks.
-    func keep(_ presence: ConfirmationContext, of payment: Payment) {
+    @inline(never)
+    func keepSecrets(of command: PaymentCommand, on payment: Payment) {
+        guard case .confirm(_, let presence, _) = command else { return }
         proof = presence.authentication
         let mayAsk = presence.canAuthenticate && payment.attempts.last?.exemption != nil
         wayToCardholder = mayAsk ? presence.redirect : nil
-    }
-
-    /// Reports reversals of authorizations with an unknown outcome.
-    func tellReversals(_ events: [PaymentEvent], _ payment: Payment) {
-        for event in events {
-            switch event {
-            case .lost(let request, .abandoned, _)
-            where payment.attempts[request.attempt].isRegional:
-                continue
-            case .lost(_, _, let reversal), .lateApproval(_, let reversal):
-                shard.onNotice(.reversalBegun(id, link: reversal.link))
-            case .effectAcknowledged(let number, _, _):
-                tellEnd(of: payment.effects[number], payment, refusedWith: nil)
-            case .effectRefused(let number, let code, _):
-                tellEnd(of: payment.effects[number], payment, refusedWith: code)
-            default:
-                continue
-            }
-        }
-    }
-
-    private func tellEnd(of effect: Effect, _ payment: Payment, refusedWith code: String?) {
-        // Reversals of payments that a merchant canceled, or a payer left, are not worth a line.
-        guard case .reversal(let request) = effect.kind,
-            payment.attempts[request.attempt].failure?.reason != .attemptExpired
-        else { return }
-        if case .canceled = payment.status { return }
-        shard.onNotice(.reversalEnded(id, link: effect.trace.link, refusedWith: code))
     }
 
     private func runRequest(
@@ -92,30 +82,43 @@ extension TransactionActor {
         let fault = orderedFault
         var input = PaymentInput(fault?.answer(to: request))
         if input.command == nil {
-            let attempt = payment.attempts[request.attempt]
-            let isRouted =
-                shard.options.routing != nil && request == .authorization(attempt: attempt.number)
             let begun = loop.now
-            let links = isRouted ? shard.routing.links : nil
-            links?.onLoop { $0.began(attempt, of: payment) }
+            let links = beginRouted(request, of: payment)
             input = await result(of: request, of: payment, within: window)
             if input.command == nil {
                 input = await hold(request, prepared: input, window.deadline)
             }
             if let result = input.command {
-                links?.onLoop {
-                    $0.ended(attempt, of: payment, with: result, after: loop.now - begun)
-                }
-                input.command = await applyingFault(fault, to: result)
+                if let links { endRouted(request, of: payment, with: result, links, begun) }
+                if fault != nil { input.command = await applyingFault(fault, to: result) }
             }
         }
         runningRequestCount -= 1
         await advance(.answer(input))
-        if payment.deferral != nil { await shard.deferrals.requestEnded(of: id) }
-        await shard.passivate(self)
+        if payment.hasDeferral { await shard.deferrals.requestEnded(of: id) }
+        shard.onLoop { $0.passivate(self) }
+    }
+
+    /// Tells a routing policy of an attempt; nil without one, and for other requests.
+    @inline(never)
+    private func beginRouted(_ request: AcquirerRequest, of payment: Payment) -> RegionLinks? {
+        guard shard.hasRoutingPolicy, case .authorization(let number) = request else { return nil }
+        let links = shard.routing.links
+        links?.onLoop { $0.began(payment.attempts[number], of: payment) }
+        return links
+    }
+
+    @inline(never)
+    private func endRouted(
+        _ request: AcquirerRequest, of payment: Payment, with result: PaymentCommand,
+        _ links: RegionLinks, _ begun: MonotonicInstant
+    ) {
+        let attempt = payment.attempts[request.attempt]
+        links.onLoop { $0.ended(attempt, of: payment, with: result, after: loop.now - begun) }
     }
 
     /// Commits the id of a preparation, and only then asks for the hold.
+    @inline(never)
     private func hold(
         _ request: AcquirerRequest, prepared: PaymentInput, _ deadline: MonotonicInstant
     ) async -> PaymentInput {
@@ -129,18 +132,19 @@ extension TransactionActor {
     }
 
     /// A request that was certainly not sent outlasts a change of owner, while its caller has time.
-    private func result(
+    private nonisolated func result(
         of request: AcquirerRequest, of payment: Payment, within window: SendWindow
     ) async -> PaymentInput {
-        guard await shard.archive(beforeSendingTo: payment.attempts[request.attempt].trace.link)
-        else { return PaymentInput(.notSent(request)) }
+        let link = payment.attempts[request.attempt].start.trace.link
+        guard await shard.archive(beforeSendingTo: link) else {
+            return PaymentInput(.notSent(request))
+        }
         var end = await sendBy(window)
         while true {
             let input = await result(of: request, of: payment, sendBy: end)
             guard case .notSent? = input.command,
                 loop.now + shard.options.sendWithin * 2 < window.deadline,
-                let links = shard.routing.links,
-                links.isChangingOwner(payment.attempts[request.attempt].trace.link),
+                shard.routing.links?.isChangingOwner(link) == true,
                 case let later = await sendBy(SendWindow(end, window.deadline)), later > end
             else { return input }
             end = later
@@ -207,9 +211,9 @@ extension TransactionActor {
 
     /// Extends a window that a slow commit has used up, as with a full disk. A later leader counts
     /// from its beginning, which a quorum rules out until now.
-    private func sendBy(_ window: SendWindow) async -> MonotonicInstant {
+    private nonisolated func sendBy(_ window: SendWindow) async -> MonotonicInstant {
         let now = loop.now
-        let isNearEnd = now + shard.options.sendWithin / 2 > window.sendBy
+        let isNearEnd = (window.sendBy - now) * 2 < shard.options.sendWithin
         guard isNearEnd, now < window.deadline, await shard.host.readBarrier(), shard.mayAct
         else { return window.sendBy }
         return max(window.sendBy, min(now + shard.options.sendWithin, window.deadline))
@@ -219,83 +223,52 @@ extension TransactionActor {
     private func result(
         of request: AcquirerRequest, of payment: Payment, sendBy: MonotonicInstant
     ) async -> PaymentInput {
-        let attempt = payment.attempts[request.attempt]
-        let link = attempt.trace.link
         guard let links = shard.routing.links,
-            let method = await shard.replica.method(attempt.method.id),
-            var operation = LinkOperation(request, of: payment),
-            // A request cannot wait for its STAN.
-            operation.trace.assigned?.notBefore == nil
+            let method = await shard.replica.method(
+                payment.attempts[request.attempt].start.method.id),
+            let outgoing = OutgoingRequest(request, of: payment, method, over: links)
         else { return PaymentInput(.notSent(request)) }
-        await shard.describeMerchant(in: &operation)
-        if operation.arrangement != nil, operation.presence.canAuthenticate,
-            operation.payerEmail == nil
-        {
-            operation.contactEmail = payment.terms.receiptEmail
-            // Read now and never copied, so that an erased customer has none.
-            if operation.contactEmail == nil, let customer = payment.terms.details.customer {
-                operation.contactEmail = await shard.replica.customer(customer)?.details?.contact
-                    .email
-            }
+        await shard.describeMerchant(in: &outgoing.operation)
+        if let customer = outgoing.addContact() {
+            outgoing.operation.contactEmail = await email(of: customer)
         }
-        if operation.kind != .increment {
-            guard let presence = operation.presence.restoring(proof) else {
-                return PaymentInput(.notSent(request))
-            }
-            operation.presence = presence
-        }
-        operation.mayCarryNumber =
-            operation.isRegional || links.options(of: link)?.takesCardNumbers ?? true
-        operation.omittedParameters = links.options(of: link)?.omittedParameters ?? []
-        if operation.isRegional { operation.payerPage = links.options(of: link)?.payerPage }
-        let hasNumber = attempt.sendsNumber(of: method)
-        let connector = links.connector(of: link)
-        guard let message = connector.message(for: operation) else {
+        guard let message = outgoing.message(proof: proof) else {
             return PaymentInput(.notSent(request))
         }
-        let isAttempt = operation.kind != .increment
-        var code = operation.kind == .authorize ? await shard.codes.code(of: method.id) : nil
+        let (methodID, takesCode) = (outgoing.method, outgoing.operation.kind == .authorize)
+        var code = takesCode ? shard.codes.onLoop { $0.code(of: methodID) } : nil
         defer { code?.wipe() }
-        let order = LinkOrder(
-            link: link, message: message, fence: shard.fence,
-            kind: .request(
-                LinkOrder.Request(
-                    subject: LinkSubject(payment: id, request: request),
-                    card: operation.kind == .prepare || !hasNumber ? nil : SealedCard(method),
-                    code: code, followsAuthorization: !isAttempt,
-                    paymentKind: isAttempt
-                        ? payment.kind(of: attempt) : nil)))
+        let order = outgoing.order(message, code: code, fence: shard.fence)
         let (reply, term) = await send(order, over: links, from: shard.host, sendBy: sendBy)
         wasRefusedByLink = reply == .notSent(.refused)
-        if case .notSent = reply { return PaymentInput(.notSent(request)) }
-        if isAttempt, case .unanswered(.connectionLost, _) = reply {
-            interruption = Interruption(attempt)
-            if attempt.isPreparing { await untilOwned(link) }
+        if outgoing.isAttempt, case .unanswered(.connectionLost, _) = reply {
+            await interrupt(outgoing)
         }
-        let input = outcome(of: reply, to: request, term.map { (links, $0) }, sendBy: sendBy) {
-            answer in
-            let reading = connector.read(answer, to: operation)
-            // If its first use has moved no money, it is retried under the next key.
-            if reading == .keyUsed { interruption = Interruption(attempt) }
-            return reading.input(
-                for: request, operation, sentVerificationCode: code != nil,
-                acceptedFor: connector.abilities.acceptedLifetime
-            ).explained(by: connector.refusal(in: answer), of: operation)
-        }
-        guard code != nil else { return input }
-        let wasRejected = if case .notSent? = input.command { true } else { false }
-        if (fallbackDeadline(isUnsent: wasRejected) ?? retryDeadline) != nil {
-            keptCode = method.id
-        } else {
-            await shard.codes.drop(of: method.id)
-        }
-        return input
+        return input(for: reply, to: outgoing, term, sendBy: sendBy, sentCode: code != nil)
     }
 
-    private func outcome(
-        of reply: LinkReply, to request: AcquirerRequest, _ owner: (RegionLinks, Term)?,
-        sendBy: MonotonicInstant, reading read: (LinkMessage) -> PaymentInput
+    /// Read for each request and never copied, so that an erased customer has none.
+    @inline(never)
+    private func email(of customer: CustomerID) async -> String? {
+        await shard.replica.customer(customer)?.details?.contact.email
+    }
+
+    @inline(never)
+    private func interrupt(_ outgoing: OutgoingRequest) async {
+        let attempt = outgoing.payment.attempts[outgoing.request.attempt]
+        interruption = Interruption(attempt)
+        if attempt.isPreparing { await untilOwned(outgoing.link) }
+    }
+
+    /// Notes where the request was written, and drops its code unless another attempt may follow.
+    @inline(never)
+    private func input(
+        for reply: LinkReply, to outgoing: OutgoingRequest, _ term: Term?,
+        sendBy: MonotonicInstant, sentCode: Bool
     ) -> PaymentInput {
+        let (request, method) = (outgoing.request, outgoing.method)
+        let owner = term.map { (outgoing.links, $0) }
+        let input: PaymentInput
         switch reply {
         case .notSent:
             return PaymentInput(.notSent(request))
@@ -303,14 +276,28 @@ extension TransactionActor {
             // If it is unknown whether the request was written, its owner may still do so until
             // `sendBy`.
             let silentFrom = connection == nil ? sendBy + shard.options.sendWithin / 50 : loop.now
-            written[request] = WrittenRequest(
-                connection: connection, silentFrom: silentFrom, owner: owner)
-            return PaymentInput(.unanswered(request, reason))
+            written.note(
+                request,
+                WrittenRequest(connection: connection, silentFrom: silentFrom, owner: owner))
+            input = PaymentInput(.unanswered(request, reason))
         case .answered(let answer, let connection):
-            written[request] = WrittenRequest(
-                connection: connection, silentFrom: loop.now, owner: owner)
-            return read(answer)
+            written.note(
+                request, WrittenRequest(connection: connection, silentFrom: loop.now, owner: owner))
+            let read = outgoing.read(answer, sentCode: sentCode)
+            // If its first use has moved no money, it is retried under the next key.
+            if read.isKeyUsed {
+                interruption = Interruption(outgoing.payment.attempts[request.attempt])
+            }
+            input = read.input
         }
+        guard sentCode else { return input }
+        let wasRejected = if case .notSent? = input.command { true } else { false }
+        if (fallbackDeadline(isUnsent: wasRejected) ?? retryDeadline) != nil {
+            keptCode = method
+        } else {
+            shard.codes.onLoop { $0.drop(of: method) }
+        }
+        return input
     }
 
     private func runOutbox() async {
@@ -551,7 +538,14 @@ extension TransactionActor {
         let (reply, owner) = await links.deliver(order, from: sender, sendBy: sendBy) { [shard] in
             shard.mayAct
         }
-        guard timeline != nil || shard.metrics.tracer != nil else { return (reply, owner) }
+        if timeline != nil || shard.metrics.tracer != nil { trace(order, reply, links, begun) }
+        return (reply, owner)
+    }
+
+    @inline(never)
+    private func trace(
+        _ order: LinkOrder, _ reply: LinkReply, _ links: RegionLinks, _ begun: MonotonicInstant
+    ) {
         let connector = links.connector(of: order.link)
         var code: String?
         if case .answered(let answer, _) = reply {
@@ -570,7 +564,6 @@ extension TransactionActor {
             own.end(name, at: loop.now, attributes, isError: code == nil)
             tracer.take(own, as: tracer.context(of: "\(id)"), at: loop.wallTime)
         }
-        return (reply, owner)
     }
 
     private func sleep(until instant: MonotonicInstant) async {
@@ -591,7 +584,7 @@ extension ShardGateway {
     }
 
     /// Adds the merchant's name and profile, which a dialect may send.
-    package func describeMerchant(in operation: inout LinkOperation) async {
+    package nonisolated func describeMerchant(in operation: inout LinkOperation) async {
         let account = await replica.account(operation.merchant)
         operation.merchantName = account?.settings.name ?? options.names[operation.merchant] ?? ""
         operation.profile = options.profile(of: operation.merchant, account)

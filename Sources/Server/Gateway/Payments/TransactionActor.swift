@@ -16,6 +16,9 @@ import Telemetry
 // acquirer: every decision is made on the newest committed state. The commit that brings the
 // outcome of a pending command completes its idempotency record in the same entry, or starts a
 // fallback. Other features add their facts to these entries as a `PaymentParticipant`.
+//
+// The frame of an async function has room for all its values, and is wiped with its task. So large
+// values and rare branches stay in functions that are marked `@inline(never)`.
 
 /// Runs one payment's commands, its attempt and its outbox. Lives on the shard's leader while it is
 /// needed.
@@ -40,7 +43,7 @@ package actor TransactionActor: LoopActor {
     /// Of the newest request that waits here.
     var timeline: Timeline?
     /// Requests of this process that may have been written.
-    var written: [AcquirerRequest: WrittenRequest] = [:]
+    var written = WrittenRequests()
     /// What goes wrong with the present command on purpose.
     var orderedFault: OrderedFault?
     /// The sequences of effects and refunds that may have been sent before: they go as repeats.
@@ -61,23 +64,6 @@ package actor TransactionActor: LoopActor {
     var wasRefusedByLink = false
     private var mayDefer = false
 
-    /// A command whose outcome is still unknown.
-    private struct PendingCommand {
-        let id: UInt64
-        let awaited: AwaitedOutcome
-        let key: KeyFacts
-        /// False for a command that a new leader found in the log: its caller is gone.
-        let hasCaller: Bool
-        let timer: any LoopTimer
-        /// The end of its patience.
-        let deadline: MonotonicInstant
-        /// The caller, once it waits.
-        var reply: Resumption<CommandReply>?
-    }
-
-    /// Replies that arrived before their caller waited.
-    private var earlyReplies: [UInt64: CommandReply] = [:]
-
     init(id: PaymentID, shard: ShardGateway, loop: any NodeLoop) {
         self.id = id
         self.shard = shard
@@ -86,23 +72,19 @@ package actor TransactionActor: LoopActor {
 
     /// True when nothing runs or waits: the actor can be removed.
     var isIdle: Bool {
-        laneUserCount == 0 && pendingCommands.isEmpty && earlyReplies.isEmpty && !isOutboxRunning
+        laneUserCount == 0 && pendingCommands.isEmpty && !isOutboxRunning
             && runningRequestCount == 0 && !isReturningSurpluses
     }
 
     // MARK: Commands
 
-    func decideAndCommit(_ order: PaymentOrder) async -> CommandReply {
-        if case .processor(.returned(let result)) = order.command {
-            return await resume(with: result, order)
-        }
-        var order = order
+    func decideAndCommit(_ order: inout PaymentOrder) async -> CommandReply {
         let arrived = loop.now
-        guard await enterLane(mayRefuse: true) else { return .failure(.overloaded) }
+        if !enterLaneIfFree(), await !enterLane(mayRefuse: true) { return .failure(.overloaded) }
         timeline = order.timeline
         defer { if timeline === order.timeline { timeline = nil } }
         timeline?.addWait("wait for the payment", from: arrived, to: loop.now)
-        orderedFault = await shard.faults.fault(of: order.key.requestID)
+        orderedFault = shard.faults.onLoop { [key = order.key.requestID] in $0.fault(of: key) }
         var isHeld = true
         defer { if isHeld { leaveLane() } }
         // A command must not be done after its caller was told of the timeout.
@@ -130,29 +112,18 @@ package actor TransactionActor: LoopActor {
         case nil: break
         }
         guard loop.now < order.deadline else { return .failure(.unavailable) }
-        let (updated, updates): (Payment, [PaymentEvent])
-        do { (updated, updates) = try await order.prelude(on: payment, in: shard) } catch {
-            return await refuse(error, payment, order)
+        var (updated, updates) = (payment, [PaymentEvent]())
+        if order.browser != nil || payment.yieldsChallenge {
+            do { (updated, updates) = try await order.prelude(on: payment, in: shard) } catch {
+                return await refuse(error, payment, order)
+            }
         }
         var sendBy = loop.now + shard.options.sendWithin
         var decision: Result<[PaymentEvent], Refusal> =
             order.deferral == .required
             ? .failure(.noLinkAvailable) : await shard.decider.decide(updated, order.command)
-        if case .failure(.noLinkAvailable) = decision, order.deferral != .required,
-            case let needs = shard.routing.needs(of: order.command, on: updated),
-            await timed(
-                "wait for a link",
-                { await shard.untilLinkIsUsable(for: needs, deadline: order.deadline) })
-        {
-            // The lane is held: the payment has not changed.
-            sendBy = loop.now + shard.options.sendWithin
-            decision = await shard.decider.decide(updated, order.command)
-        }
-        if case .failure(.noLinkAvailable) = decision, order.deferral != .forbidden,
-            loop.now < order.deadline
-        {
-            decision = await shard.decider.decide(
-                updated, order.command, deferring: DeferralSteps(shard: shard))
+        if case .failure(.noLinkAvailable) = decision {
+            decision = await decideWithoutLink(order, on: updated, &sendBy)
         }
         switch decision {
         case .failure(.noLinkAvailable):
@@ -167,38 +138,40 @@ package actor TransactionActor: LoopActor {
             switch await commit(all, on: payment, order, participants, sendBy: sendBy) {
             case .concluded(let reply):
                 return reply
-            case .pending(let commandID):
+            case .pending(let pending):
                 leaveLane()
                 isHeld = false
-                return await reply(of: commandID)
+                return await pending.reply(on: loop)
             }
         }
     }
 
-    /// Asks the processor about a browser's return, and replies with the payment.
-    private func resume(with result: String, _ order: PaymentOrder) async -> CommandReply {
-        guard await CommandContext(shard, of: order.owner).payment(id) != nil else {
-            return await refuse(.noSuchPayment(id), nil, order)
+    /// Decides again once a link can be used, and otherwise defers the payment.
+    @inline(never)
+    private func decideWithoutLink(
+        _ order: PaymentOrder, on payment: Payment, _ sendBy: inout MonotonicInstant
+    ) async -> Result<[PaymentEvent], Refusal> {
+        if order.deferral != .required {
+            let (needs, begun) = (shard.routing.needs(of: order.command, on: payment), loop.now)
+            let isUsable = await shard.untilLinkIsUsable(for: needs, deadline: order.deadline)
+            order.timeline?.add("wait for a link", from: begun, to: loop.now, isError: !isUsable)
+            if isUsable {
+                // The lane is held: the payment has not changed.
+                sendBy = loop.now + shard.options.sendWithin
+                let decision = await shard.decider.decide(payment, order.command)
+                guard case .failure(.noLinkAvailable) = decision else { return decision }
+            }
         }
-        await ProcessorWatch(shard: shard, id: id).ask(.resume(result: result))
-        guard let payment = await shard.replica.payment(id), shard.mayAct else {
-            return .failure(.unavailable)
+        guard order.deferral != .forbidden, loop.now < order.deadline else {
+            return .failure(.noLinkAvailable)
         }
-        return .outcome(.payment(payment), replayOf: nil)
-    }
-
-    /// Runs a step that may fail as a span of the present request.
-    private func timed(_ name: String, _ step: () async -> Bool) async -> Bool {
-        guard let timeline else { return await step() }
-        let begun = loop.now
-        let isDone = await step()
-        timeline.add(name, from: begun, to: loop.now, isError: !isDone)
-        return isDone
+        return await shard.decider.decide(
+            payment, order.command, deferring: DeferralSteps(shard: shard))
     }
 
     private enum Committed {
         case concluded(CommandReply)
-        case pending(UInt64)
+        case pending(PendingCommand)
     }
 
     private func commit(
@@ -212,41 +185,61 @@ package actor TransactionActor: LoopActor {
         if let sent = awaited?.request, !shard.routing.canSend(after.attempts[sent.attempt].start) {
             return .concluded(.failure(.vaultUnavailable))
         }
-        let reference = OutcomeReference(blocked: events) ?? OutcomeReference(atOnce: order.command)
-        var facts = order.facts
-        let base = order.creation == nil ? payment.version : 0
-        let created = order.creation.map { [PaymentEvent.created($0)] } ?? []
-        facts.append(.payment(PaymentScope(after), base: base, events: created + events))
-        if let awaited {
-            facts.append(.keyClaimed(order.key, awaited: awaited))
-        } else {
-            facts.append(.keyCompleted(order.key, reference, payment: id))
-        }
+        var facts = facts(of: order, events, from: payment, to: after, awaited)
         if let participants {
             facts += await participants.facts(from: payment, to: after, by: events, isCommand: true)
         }
+        let begun = loop.now
+        let isCommitted = await shard.propose(facts)
+        order.timeline?.add("commit", from: begun, to: loop.now, isError: !isCommitted)
         // Under another leader nothing here would answer the command: it is asked again.
-        guard await timed("commit", { await shard.propose(facts) }), !shard.hasEnded else {
-            if after.deferral != nil { await shard.deferrals.follow(payment) }
+        guard isCommitted, !shard.hasEnded else {
+            if after.hasDeferral { await shard.deferrals.follow(payment) }
             return .concluded(.failure(.unavailable))
         }
-        if after.deferral != nil { await shard.deferrals.follow(after) }
+        if after.hasDeferral { await shard.deferrals.follow(after) }
         await participants?.committed()
         guard let awaited else {
             startWork(after)
+            let reference = OutcomeReference(of: order.command, by: events)
             return .concluded(.outcome(reference.outcome(of: after), replayOf: nil))
         }
-        if case .confirm(_, let presence, _) = order.command { keep(presence, of: after) }
+        keepSecrets(of: order.command, on: after)
         mayDefer = order.deferral != .forbidden
+        // An advice is waited for only briefly.
+        let end =
+            awaited.request == nil
+            ? min(order.deadline, loop.now + shard.options.advicePatience) : order.deadline
         // The command has to be pending before the work that answers it.
-        let commandID = register(
-            awaited, key: order.key, patience(for: awaited, order.deadline), hasCaller: true)
+        let pending = register(awaited, key: order.key, until: end, hasCaller: true)
         startWork(
             after, begun: awaited.request.map { ($0, SendWindow(sendBy, order.deadline)) })
-        return .pending(commandID)
+        return .pending(pending)
+    }
+
+    /// The facts of a command's entry, with the record of its key.
+    @inline(never)
+    private func facts(
+        of order: PaymentOrder, _ events: [PaymentEvent], from payment: Payment, to after: Payment,
+        _ awaited: AwaitedOutcome?
+    ) -> [ShardEvent] {
+        var facts: [ShardEvent] = []
+        facts.reserveCapacity(order.facts.count + 2)
+        facts += order.facts
+        let base = order.creation == nil ? payment.version : 0
+        let all = order.creation.map { [.created($0)] + events } ?? events
+        facts.append(.payment(PaymentScope(after), base: base, events: all))
+        if let awaited {
+            facts.append(.keyClaimed(order.key, awaited: awaited))
+        } else {
+            let reference = OutcomeReference(of: order.command, by: events)
+            facts.append(.keyCompleted(order.key, reference, payment: id))
+        }
+        return facts
     }
 
     /// Stores a rejection under its key, and returns it.
+    @inline(never)
     private func refuse(
         _ refusal: Refusal, _ payment: Payment?, _ order: PaymentOrder
     ) async -> CommandReply {
@@ -258,28 +251,11 @@ package actor TransactionActor: LoopActor {
 
     // MARK: Pending commands
 
-    /// Waits for the outcome of a committed command; after its patience, the present state is
-    /// reported.
-    private func reply(of commandID: UInt64) async -> CommandReply {
-        if let reply = earlyReplies.removeValue(forKey: commandID) { return reply }
-        return await loop.suspend { resumption in
-            guard let index = pendingCommands.firstIndex(where: { $0.id == commandID }) else {
-                preconditionFailure("\(id) lost the command \(commandID)")
-            }
-            pendingCommands[index].reply = resumption
-        }
-    }
-
     private func finish(_ pending: PendingCommand, _ reply: CommandReply) {
-        pending.timer.cancel()
         if case .attempt = pending.awaited, let method = keptCode.take() {
             shard.codes.onLoop { $0.drop(of: method) }
         }
-        if let waiting = pending.reply {
-            waiting.resume(returning: reply)
-        } else if pending.hasCaller {
-            earlyReplies[pending.id] = reply
-        }
+        pending.finish(reply)
     }
 
     /// Ends the term: another leader finds the open work in the log.
@@ -291,34 +267,32 @@ package actor TransactionActor: LoopActor {
         }
     }
 
-    private func patience(
-        for awaited: AwaitedOutcome, _ deadline: MonotonicInstant
-    ) -> Duration {
-        let untilDeadline = max(.zero, deadline - loop.now)
-        switch awaited {
-        case .attempt, .increment: return untilDeadline
-        case .capture, .refund: return min(untilDeadline, shard.options.advicePatience)
-        }
+    private func register(
+        _ awaited: AwaitedOutcome, key: KeyFacts, until end: MonotonicInstant, hasCaller: Bool
+    ) -> PendingCommand {
+        let pending = PendingCommand(
+            id: nextCommandID, awaited: awaited, key: key, hasCaller: hasCaller, deadline: end)
+        nextCommandID += 1
+        pendingCommands.append(pending)
+        if !shard.onLoop({ $0.planSweep(before: end) }) { startTimers() }
+        return pending
     }
 
-    private func register(
-        _ awaited: AwaitedOutcome, key: KeyFacts, _ patience: Duration, hasCaller: Bool
-    ) -> UInt64 {
-        let commandID = nextCommandID
-        nextCommandID += 1
-        let timer = loop.schedule(after: patience) { [self] in
-            onLoop { actor in _ = Task { await actor.patienceEnded(commandID) } }
+    var lacksTimer: Bool { pendingCommands.contains { $0.timer == nil } }
+
+    func startTimers() {
+        for pending in pendingCommands where pending.timer == nil {
+            let (commandID, patience) = (pending.id, max(.zero, pending.deadline - loop.now))
+            pending.timer = loop.schedule(after: patience) { [self] in
+                onLoop { actor in _ = Task { await actor.patienceEnded(commandID) } }
+            }
         }
-        pendingCommands.append(
-            PendingCommand(
-                id: commandID, awaited: awaited, key: key, hasCaller: hasCaller, timer: timer,
-                deadline: loop.now + patience))
-        return commandID
     }
 
     /// Takes up a command that was in the log at the start of this term.
     func adopt(_ awaited: AwaitedOutcome, key: KeyFacts) async {
-        _ = register(awaited, key: key, shard.options.adoptedPatience, hasCaller: false)
+        let end = loop.now + shard.options.adoptedPatience
+        _ = register(awaited, key: key, until: end, hasCaller: false)
         // This starts the outbox, and a processor without keys would refund twice.
         if let found = await shard.replica.payment(id),
             found.attempts.contains(where: { $0.arrangement != nil })
@@ -358,8 +332,17 @@ package actor TransactionActor: LoopActor {
     enum Input {
         case answer(PaymentInput)
         /// Its meaning depends on the state that it meets.
-        case notice(ProcessorNotice, attempt: Int)
+        indirect case notice(ProcessorNotice, attempt: Int)
         case turnOfDeferral
+
+        /// False for answers that are not the outbox's.
+        fileprivate var mayMoveLoss: Bool {
+            guard case .answer(let answer) = self else { return true }
+            switch answer.command {
+            case .effectAcknowledged, .effectRefused: return true
+            default: return false
+            }
+        }
     }
 
     func advance(_ command: PaymentCommand?) async { await advance(.answer(PaymentInput(command))) }
@@ -368,8 +351,8 @@ package actor TransactionActor: LoopActor {
     /// when the term has ended before.
     @discardableResult
     func advance(_ given: Input) async -> Bool {
-        await hold()
-        let holdsTreasury = await enterTreasury(ifNeededBy: given)
+        if !enterLaneIfFree() { await hold() }
+        let holdsTreasury = given.mayMoveLoss ? await enterTreasuryIfNeeded() : false
         defer {
             leaveLane()
             if holdsTreasury { shard.lanes.leave(.treasury) }
@@ -377,20 +360,7 @@ package actor TransactionActor: LoopActor {
         guard let payment = await shard.replica.payment(id) else { return false }
         var after = payment
         var events = await decide(given, on: &after)
-        var begun: (request: AcquirerRequest, window: SendWindow)?
-        if payment.isDeferred, let request = after.pendingRequests.last {
-            let end = loop.now + shard.options.sendWithin
-            begun = (request, SendWindow(end, end + shard.options.sendWithin))
-        } else if let last = events.last,
-            let deadline = fallbackDeadline(isUnsent: last.isUnsent) ?? retryDeadline
-        {
-            let window = SendWindow(loop.now + shard.options.sendWithin, deadline)
-            if let start = nextAttempt(of: after) {
-                begun = (.authorization(attempt: after.attempts.count), window)
-                events.append(start)
-                after.mustEvolve(start)
-            }
-        }
+        let begun = nextRequest(from: payment, to: &after, by: &events)
         if wasRefusedByLink, mayDefer, attemptDeadline(needsCaller: true) != nil {
             for event in await DeferralSteps(shard: shard).eventsAfterUnsentAttempt(of: after) {
                 events.append(event)
@@ -398,25 +368,15 @@ package actor TransactionActor: LoopActor {
             }
         }
         if await shard.failsBesideStandIn(from: payment, to: after) {
-            events += await decide(.answer(PaymentInput(.cancel(reason: .duplicate))), on: &after)
+            events += await decide(.cancel(reason: .duplicate), on: &after)
         }
-        let resolved = pendingCommands.filter { $0.awaited.reference(in: after) != nil }
-        var facts: [ShardEvent] = []
-        if !events.isEmpty {
-            facts.append(.payment(PaymentScope(after), base: payment.version, events: events))
-            if shard.host.clusterVersion.supports(.settlement),
-                let found = after.refusal(in: events)
-            {
-                facts.append(.stored([.break(found)]))
-            }
-            if after.deferral != nil {
-                facts += await UnprovenCloses(shard: shard).resolutions(by: events, of: after)
-            }
+        let answers = answers(in: after)
+        var facts = facts(of: events, from: payment, to: after)
+        if !events.isEmpty, after.hasDeferral {
+            facts += await UnprovenCloses(shard: shard).resolutions(by: events, of: after)
         }
-        for pending in resolved {
-            if let reference = pending.awaited.reference(in: after) {
-                facts.append(.keyCompleted(pending.key, reference, payment: id))
-            }
+        for answer in answers {
+            facts.append(.keyCompleted(answer.command.key, answer.reference, payment: id))
         }
         let participants = Participants.of(after, in: shard)
         defer { participants?.leaveLanes() }
@@ -426,49 +386,40 @@ package actor TransactionActor: LoopActor {
         }
         var isCommitted = true
         if !facts.isEmpty {
-            isCommitted = await timed("commit") { await shard.proposeCertainly(facts) }
+            let (timeline, since) = (timeline, loop.now)
+            isCommitted = await shard.proposeCertainly(facts)
+            timeline?.add("commit", from: since, to: loop.now, isError: !isCommitted)
         }
-        if after.deferral != nil { await shard.deferrals.follow(isCommitted ? after : payment) }
-        if isCommitted { await participants?.committed() }
-        // The end of the term may have finished some meanwhile.
-        let resolvedIDs = Set(resolved.map(\.id))
-        let finished = pendingCommands.filter { resolvedIDs.contains($0.id) }
-        pendingCommands.removeAll { resolvedIDs.contains($0.id) }
+        if after.hasDeferral { await shard.deferrals.follow(isCommitted ? after : payment) }
         if isCommitted {
-            shard.metrics.attemptsEnded(by: events, of: after)
-            tellReversals(events, after)
-            startWork(after, begun: begun)
-            if events.contains(where: { $0.isAcceptance }) {
-                ProcessorWatch(shard: shard, id: id).start(after)
-            } else if payment.awaitedAttempt != nil, after.awaitedAttempt == nil {
-                shard.payerWatch.onLoop { $0.drop(id) }
-            }
+            await participants?.committed()
+            follow(events, from: payment, to: after, begun)
         }
-        for pending in finished {
-            guard isCommitted, let reference = pending.awaited.reference(in: after) else {
-                finish(pending, .failure(.unavailable))
-                continue
-            }
-            finish(pending, .outcome(reference.outcome(of: after), replayOf: nil))
-        }
+        finish(answers, with: isCommitted ? after : nil)
         return isCommitted && !shard.hasEnded
     }
 
     /// The events of an input, which are applied to `payment`.
-    private func decide(_ given: Input, on payment: inout Payment) async -> [PaymentEvent] {
-        let input =
-            switch given {
-            case .answer(let input): input
-            case .turnOfDeferral: PaymentInput(await DeferralSteps(shard: shard).turn(of: payment))
-            case .notice(let notice, let attempt):
-                notice.input(for: payment.attempts[attempt], of: payment)
-            }
+    private nonisolated func decide(_ given: Input, on payment: inout Payment) async
+        -> [PaymentEvent]
+    {
+        let input = if case .answer(let known) = given { known } else { await read(given, payment) }
         let first = await decide(input.first, on: &payment)
         let events = await decide(input.command, on: &payment)
         return first.isEmpty ? events : first + events
     }
 
-    private func decide(_ command: PaymentCommand?, on payment: inout Payment) async
+    @inline(never)
+    private nonisolated func read(_ given: Input, _ payment: Payment) async -> PaymentInput {
+        switch given {
+        case .answer(let input): input
+        case .turnOfDeferral: PaymentInput(await DeferralSteps(shard: shard).turn(of: payment))
+        case .notice(let notice, let attempt):
+            notice.input(for: payment.attempts[attempt], of: payment)
+        }
+    }
+
+    private nonisolated func decide(_ command: PaymentCommand?, on payment: inout Payment) async
         -> [PaymentEvent]
     {
         guard let command, case .success(let events) = await shard.decider.decide(payment, command)
@@ -477,15 +428,64 @@ package actor TransactionActor: LoopActor {
         return events
     }
 
-    /// Takes the treasury's lane for an answer to the outbox that may move a loss to the merchant's
-    /// available balance. It comes before the payment's, which is given up meanwhile.
-    private func enterTreasury(ifNeededBy input: Input) async -> Bool {
-        if case .answer(let answer) = input {
-            switch answer.command {
-            case .effectAcknowledged, .effectRefused: break
-            default: return false
-            }
+    /// The request that follows an input: that of a deferral, or a retry or fallback, whose start
+    /// is added here.
+    @inline(never)
+    private func nextRequest(
+        from old: Payment, to payment: inout Payment, by events: inout [PaymentEvent]
+    ) -> BegunRequest? {
+        if old.isDeferred, let request = payment.pendingRequests.last {
+            let end = loop.now + shard.options.sendWithin
+            return (request, SendWindow(end, end + shard.options.sendWithin))
         }
+        guard let last = events.last,
+            let deadline = fallbackDeadline(isUnsent: last.isUnsent) ?? retryDeadline,
+            case let window = SendWindow(loop.now + shard.options.sendWithin, deadline),
+            let start = nextAttempt(of: payment)
+        else { return nil }
+        let request = AcquirerRequest.authorization(attempt: payment.attempts.count)
+        events.append(start)
+        payment.mustEvolve(start)
+        return (request, window)
+    }
+
+    /// The commands whose outcomes a payment has.
+    @inline(never)
+    private func answers(in payment: Payment) -> [PendingCommand.Answer] {
+        pendingCommands.compactMap { one in one.awaited.reference(in: payment).map { (one, $0) } }
+    }
+
+    @inline(never)
+    private func facts(of events: [PaymentEvent], from payment: Payment, to after: Payment)
+        -> [ShardEvent]
+    {
+        guard !events.isEmpty else { return [] }
+        var facts: [ShardEvent] = []
+        facts.reserveCapacity(2)
+        facts.append(.payment(PaymentScope(after), base: payment.version, events: events))
+        if let found = after.refusal(in: events), shard.host.clusterVersion.supports(.settlement) {
+            facts.append(.stored([.break(found)]))
+        }
+        return facts
+    }
+
+    /// - Parameter payment: nil when the answers were not committed.
+    @inline(never)
+    private func finish(_ answers: [PendingCommand.Answer], with payment: Payment?) {
+        for (pending, reference) in answers {
+            // The end of the term may have finished it meanwhile.
+            guard let index = pendingCommands.firstIndex(where: { $0 === pending }) else {
+                continue
+            }
+            pendingCommands.remove(at: index)
+            let outcome = payment.map { reference.outcome(of: $0) }
+            finish(pending, outcome.map { .outcome($0, replayOf: nil) } ?? .failure(.unavailable))
+        }
+    }
+
+    /// Takes the treasury's lane for an input that may move a loss to the merchant's available
+    /// balance. It comes before the payment's, which is given up meanwhile.
+    private func enterTreasuryIfNeeded() async -> Bool {
         guard let payment = await shard.replica.payment(id), payment.loss > 0 else { return false }
         shard.lanes.leave(.payment(id))
         await shard.lanes.enter(.treasury)
@@ -497,7 +497,7 @@ package actor TransactionActor: LoopActor {
     /// caller that was told `processing`, or is gone, gets the outcome of the attempt it knows.
     /// Without a policy only an attempt that was certainly not sent has a fallback.
     func fallbackDeadline(isUnsent: Bool) -> MonotonicInstant? {
-        shard.options.routing == nil && wayToCardholder == nil && !isUnsent
+        !shard.hasRoutingPolicy && wayToCardholder == nil && !isUnsent
             ? nil : attemptDeadline(needsCaller: true)
     }
 
@@ -547,8 +547,10 @@ package actor TransactionActor: LoopActor {
     /// entry that changes several payments.
     package func hold() async { _ = await enterLane(mayRefuse: false) }
 
-    package func holdIfIdle() -> Bool {
-        guard isIdle, shard.lanes.enterIfFree(.payment(id)) else { return false }
+    package func holdIfIdle() -> Bool { isIdle && enterLaneIfFree() }
+
+    private func enterLaneIfFree() -> Bool {
+        guard shard.lanes.enterIfFree(.payment(id)) else { return false }
         laneUserCount += 1
         return true
     }

@@ -2,6 +2,7 @@ package import Cluster
 import Environment
 package import Payments
 package import Primitives
+import StateStore
 
 /// The shard, the merchant and the caller of a command. Loop only.
 package struct CommandContext: Sendable {
@@ -107,7 +108,19 @@ package struct CommandContext: Sendable {
 
     /// Refuses a customer that the owner lacks, or has deleted.
     package func requireCustomer(_ id: CustomerID?) async throws(Refusal) {
-        if let id, await customer(id)?.details == nil { throw .noSuch(.customer, id.stem) }
+        if let id, await !has(id) { throw .noSuch(.customer, id.stem) }
+    }
+
+    /// Whether the owner has the customer, undeleted. Payments ask, so it is read without copies.
+    func has(_ id: CustomerID) async -> Bool {
+        let key = AggregateKey.record(RecordID(.customer, id.stem), in: shard.group)
+        return isOwnCustomer(await replica.fetch(key))
+    }
+
+    @inline(never)
+    private func isOwnCustomer(_ found: GatewayAggregate?) -> Bool {
+        guard case .record(.customer(let customer))? = found else { return false }
+        return customer.header.owner == owner && customer.details != nil
     }
 
     package func method(_ id: PaymentMethodID) async -> PaymentMethod? {

@@ -12,6 +12,7 @@ struct LawfulDecisions {
     private var law: LawClerk { decider.law }
 
     /// Nil where rule packs leave the command as it is.
+    @inline(never)
     func decide(
         _ payment: Payment, _ command: PaymentCommand, _ deferring: DeferralSteps?
     ) async -> Result<[PaymentEvent], Refusal>? {

@@ -35,7 +35,7 @@ package actor MerchantActor: LoopActor {
 
     /// Whether the account has the key that a request came with. Without an account, the node
     /// that was asked has checked the key against its configuration.
-    private func accepts(_ request: MerchantRequest) async -> Bool {
+    private nonisolated func accepts(_ request: MerchantRequest) async -> Bool {
         if let digest = request.keyDigest { return await shard.accepts(digest, of: request.owner) }
         guard request.command.beginsBusiness else { return true }
         return await shard.replica.account(id)?.closed == nil
@@ -69,37 +69,45 @@ package actor MerchantActor: LoopActor {
         defer { activeCount -= 1 }
         guard await accepts(request) else { return .failure(.keyEnded) }
         let claim = request.claim
+        // The read returns the record of the moment in which it ends.
         let record = await shard.replica.record(claim)
         if let fingerprint = reservations[claim.keyDigest] {
             return fingerprint == claim.fingerprint ? inUse(claim) : .failure(.keyMismatch)
         }
-        // The reservation may have ended during the read: then the record is in memory.
-        let current = record == nil ? await shard.replica.record(claim) : record
-        let now = shard.clock.nextStamp()
-        if case .inFlight(let awaited)? = current?.state,
-            current?.matches(claim.fingerprint) == true
-        {
-            shard.takeSecrets(of: request.command, repeatedFor: awaited.payment)
+        if let record {
+            if let reply = await reply(toRepeated: request, from: record) { return reply }
+            guard reservations[claim.keyDigest] == nil else { return inUse(claim) }
         }
-        if let current, !current.isExpired(at: now) {
-            // A stored answer may have the secret of another's endpoint.
-            if case .completed(.record(let stored)) = current.state,
-                await AppView(ofCaller: request.keyDigest, in: shard.replica)?.shows(stored)
-                    == false
-            {
-                return .failure(.keyMismatch)
-            }
-            return await reply(to: claim, from: current)
-        }
-        guard reservations[claim.keyDigest] == nil else { return inUse(claim) }
         if request.isReplayOnly { return .failure(.nothingStored) }
         reservations[claim.keyDigest] = claim.fingerprint
         defer { reservations[claim.keyDigest] = nil }
         if let fault = request.fault { await shard.faults.add(fault, for: request.requestID) }
         let key = KeyFacts(merchant: id, claim: claim, requestID: request.requestID)
-        do { return try await execute(request, key: key) } catch {
-            return await CommandContext(shard, request, key).refuse(error)
+        do throws(Refusal) {
+            // The most frequent command is spared the large frame of `execute`.
+            guard case .createPayment(let new) = request.command else {
+                return try await execute(request, key: key)
+            }
+            return try await PaymentCommands(shard, request, key).create(new)
+        } catch { return await shard.complete(key, with: error) }
+    }
+
+    /// Nil when the record has expired.
+    @inline(never)
+    private func reply(toRepeated request: MerchantRequest, from record: IdempotencyRecord) async
+        -> CommandReply?
+    {
+        if case .inFlight(let awaited) = record.state, record.matches(request.claim.fingerprint) {
+            shard.takeSecrets(of: request.command, repeatedFor: awaited.payment)
         }
+        guard !record.isExpired(at: shard.clock.nextStamp()) else { return nil }
+        // A stored answer may have the secret of another's endpoint.
+        if case .completed(.record(let stored)) = record.state,
+            await AppView(ofCaller: request.keyDigest, in: shard.replica)?.shows(stored) == false
+        {
+            return .failure(.keyMismatch)
+        }
+        return await reply(to: request.claim, from: record)
     }
 
     /// The reply that a record which has not expired gives to a request.
@@ -129,6 +137,7 @@ package actor MerchantActor: LoopActor {
 
     // MARK: Commands
 
+    @inline(never)
     private func execute(
         _ request: MerchantRequest, key: KeyFacts, with participant: (any PaymentParticipant)? = nil
     ) async throws(Refusal) -> CommandReply {
@@ -142,7 +151,7 @@ package actor MerchantActor: LoopActor {
         case .authenticatePayment(let payment, let challenge, let authentication):
             await payments.run(.authenticated(challenge: challenge, authentication), on: payment)
         case .returnFromProcessor(let payment, let result):
-            await payments.run(.processor(.returned(result: result)), on: payment)
+            await payments.resume(payment, with: result)
         case .incrementPayment(let payment, let total):
             await payments.run(.increment(total: total), on: payment)
         case .capturePayment(let payment, let amount, let isFinal):

@@ -13,6 +13,10 @@ package actor ShardClock: LoopActor {
     private let host: ShardHost
     private var stamps: StampClock
     private var leadMilliseconds: Int64 = 0
+    private var lastReading: (stamp: Timestamp, at: MonotonicInstant)?
+
+    /// One step of a payment asks several times, and stamps count in milliseconds.
+    private static let readingLifetimeNanoseconds: Int64 = 200_000
 
     /// The time for which a new leader waits for its peers' clocks, which are read with each new
     /// connection.
@@ -32,20 +36,28 @@ package actor ShardClock: LoopActor {
             await loop.sleep(for: .milliseconds(20))
         }
         stamps = StampClock(stored: stored, time: host.clusterTime, now: loop.now)
+        lastReading = nil
     }
 
     /// The stamp of the next entry, and the time of present decisions.
-    package nonisolated func nextStamp() -> Timestamp {
-        onLoop { clock in
-            clock.stamps.next(
-                host.clusterTime, now: loop.now,
-                mayCorrect: host.clusterVersion.supports(.correctedStamps))
+    package nonisolated func nextStamp() -> Timestamp { onLoop { $0.read() } }
+
+    private func read() -> Timestamp {
+        let now = loop.now
+        if let (stamp, at) = lastReading,
+            now.nanoseconds - at.nanoseconds < Self.readingLifetimeNanoseconds
+        {
+            return stamp
         }
+        let stamp = stamps.next(
+            host.clusterTime, now: now, mayCorrect: host.clusterVersion.supports(.correctedStamps))
+        lastReading = (stamp, now)
+        return stamp
     }
 
     /// The time of payments, payouts and events in a mode. Keys never go by the test clock.
     package nonisolated func now(isLive: Bool) -> Timestamp {
-        nextStamp().advanced(byMilliseconds: isLive ? 0 : testLead)
+        onLoop { $0.read().advanced(byMilliseconds: isLive ? 0 : $0.leadMilliseconds) }
     }
 
     /// The test clock's lead, in milliseconds.

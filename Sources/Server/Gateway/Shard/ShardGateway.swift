@@ -19,6 +19,7 @@ package import Topology
 ///     propose ─▶ committed ─▶ clock, screener, services ─▶ reserves are released
 package actor ShardGateway: LoopActor {
     package nonisolated let options: GatewayOptions
+    nonisolated let hasRoutingPolicy: Bool
     package nonisolated let replica: Replica<GatewayMachine>
     package nonisolated var host: ShardHost { replica.host }
     package nonisolated var group: GroupID { host.group }
@@ -63,6 +64,7 @@ package actor ShardGateway: LoopActor {
     private var firstSequence: UInt64 = 0
     private var payments: [PaymentID: TransactionActor] = [:]
     private var merchants: [MerchantID: MerchantActor] = [:]
+    private var isSweepPlanned = false
 
     package nonisolated let term: Term
     /// The time from which no message of an earlier leader can be written: each is written within
@@ -98,6 +100,7 @@ package actor ShardGateway: LoopActor {
         (replica, loop) = (place.replica, place.loop)
         self.term = term
         self.options = options
+        hasRoutingPolicy = options.routing != nil
         self.services = ShardServices(replica.host, loop: loop)
         source = services
         self.random = random
@@ -306,29 +309,24 @@ package actor ShardGateway: LoopActor {
     }
 
     /// An entry with these facts, and with a correction if the stamps were set back.
+    @inline(never)
     private func entry(_ events: [ShardEvent]) -> ShardEntry {
-        let stamp = clock.nextStamp()
+        let (stamp, version) = (clock.nextStamp(), host.clusterVersion)
         var kept: [ShardEvent] = []
         kept.reserveCapacity(events.count + 4)
-        if host.clusterVersion.supports(.events) { kept.append(.eventsKept) }
-        if host.clusterVersion.supports(.testClock) {
-            kept.append(.testClock(lead: clock.testLead))
-        }
-        if host.clusterVersion.supports(.hourlyTotals), events.contains(where: { $0.isCounted }) {
+        if version.supports(.events) { kept.append(.eventsKept) }
+        if version.supports(.testClock) { kept.append(.testClock(lead: clock.testLead)) }
+        if version.supports(.hourlyTotals), events.contains(where: { $0.isCounted }) {
             kept.append(.countsInTotals)
         }
         kept += events
-        if host.clusterVersion.supports(.furtherEvents),
-            events.contains(where: { $0.isToldInTwoWays })
-        {
+        if version.supports(.furtherEvents), events.contains(where: { $0.isToldInTwoWays }) {
             kept.append(.allChangesTold)
         }
-        if host.clusterVersion.supports(.compactRows),
-            events.contains(where: { $0.answersWithPayment })
-        {
+        if version.supports(.compactRows), events.contains(where: { $0.answersWithPayment }) {
             kept.append(.answersByVersion)
         }
-        if host.clusterVersion.supports(.dueRows), events.contains(where: { $0.maySetTimer }) {
+        if version.supports(.dueRows), events.contains(where: { $0.maySetTimer }) {
             kept.append(.dueOwnersNamed)
         }
         let rows = screener.onLoop { $0.takeChangedProfiles() }
@@ -341,7 +339,7 @@ package actor ShardGateway: LoopActor {
         if keepsChanges, events.isEmpty || events.contains(where: ChangeLog.concerns) {
             kept.append(.changesKept)
         }
-        let isLean = host.clusterVersion.supports(.leanPayments)
+        let isLean = version.supports(.leanPayments)
         return ShardEntry(stamp: stamp, events: kept, keepsBytes: isLean)
     }
 
@@ -461,6 +459,25 @@ package actor ShardGateway: LoopActor {
         if actor.onLoop({ $0.isIdle }) { merchants[actor.id] = nil }
     }
 
+    /// Most commands end within milliseconds. Those that a sweep still finds pending get a timer.
+    private static let sweepPause = Duration.seconds(1)
+
+    /// False when no sweep comes before the deadline: the command needs its timer now.
+    func planSweep(before deadline: MonotonicInstant) -> Bool {
+        guard !isOver, loop.now + Self.sweepPause < deadline else { return false }
+        if !isSweepPlanned {
+            loop.schedule(after: Self.sweepPause) { [self] in onLoop { $0.sweep() } }
+            isSweepPlanned = true
+        }
+        return true
+    }
+
+    private func sweep() {
+        isSweepPlanned = false
+        let waiting = payments.values.filter { $0.onLoop { $0.lacksTimer } }
+        for actor in waiting.sorted(by: { $0.id < $1.id }) { actor.onLoop { $0.startTimers() } }
+    }
+
     func addBacklog(to backlog: inout GatewayBacklog) async {
         backlog.paymentCount += payments.count
         backlog.deferredCount += deferrals.onLoop { $0.count }
@@ -495,8 +512,8 @@ package actor ShardGateway: LoopActor {
     }
 
     /// False when a link's message must not be sent, as its entry cannot be archived first.
-    func archive(beforeSendingTo link: String) async -> Bool {
-        await archive?.archive(beforeSendingTo: link) ?? true
+    nonisolated func archive(beforeSendingTo link: String) async -> Bool {
+        await onLoop { $0.archive }?.archive(beforeSendingTo: link) ?? true
     }
 
     /// Waits while it is unknown whether a link can be used, as during a change of owner. True when

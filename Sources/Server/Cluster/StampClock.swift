@@ -1,4 +1,3 @@
-package import Cluster
 package import Primitives
 
 /// The stamps that a leader gives to its shard's entries during one term.

@@ -5,7 +5,8 @@ import Primitives
 
 extension AwaitedOutcome {
     /// The outcome that the caller waits for after these events; nil when they contain it.
-    init?(of events: [PaymentEvent], on payment: Payment) {
+    @inline(never)
+    package init?(of events: [PaymentEvent], on payment: Payment) {
         for event in events {
             switch event {
             case .attemptStarted(let start):
@@ -37,7 +38,7 @@ extension AwaitedOutcome {
     }
 
     /// The request that the command started, if any.
-    var request: AcquirerRequest? {
+    package var request: AcquirerRequest? {
         switch self {
         case .attempt(_, let number): .authorization(attempt: number)
         case .increment(_, let attempt, let number): .increment(attempt: attempt, number: number)
@@ -46,7 +47,7 @@ extension AwaitedOutcome {
     }
 
     /// The outcome, if the payment has it; nil while it is open.
-    func reference(in payment: Payment) -> OutcomeReference? {
+    package func reference(in payment: Payment) -> OutcomeReference? {
         switch self {
         case .attempt(_, let number):
             payment.outcome(ofAttempt: payment.lastFallback(after: number))
@@ -65,7 +66,7 @@ extension AwaitedOutcome {
     }
 
     /// The outcome to report when the patience ends first.
-    var provisional: OutcomeReference {
+    package var provisional: OutcomeReference {
         switch self {
         case .attempt, .increment, .capture: .payment
         case .refund(_, let number): .refund(number: number)
@@ -74,18 +75,14 @@ extension AwaitedOutcome {
 }
 
 extension OutcomeReference {
-    /// The outcome of a confirmation that was blocked; nil for other events.
-    init?(blocked events: [PaymentEvent]) {
-        // A browser's update may precede it.
+    /// The outcome of a command that waits for nothing.
+    @inline(never)
+    package init(of command: PaymentCommand, by events: [PaymentEvent]) {
+        // A browser's update may precede a blocked attempt.
         for case .attemptStarted(let start) in events where start.isBlocked {
             self = .declined(attempt: start.number)
             return
         }
-        return nil
-    }
-
-    /// The outcome of a command that waits for nothing.
-    init(atOnce command: PaymentCommand) {
         switch command {
         case .cancelRefund(let number), .updateRefund(let number, _): self = .refund(number: number)
         default: self = .payment
@@ -93,7 +90,7 @@ extension OutcomeReference {
     }
 
     /// Builds the outcome from a payment, exactly as the shard's log does.
-    func outcome(of payment: Payment) -> Outcome {
+    package func outcome(of payment: Payment) -> Outcome {
         switch self {
         case .payment: .payment(payment)
         case .declined(let attempt): .declined(payment, attempt: attempt)
@@ -108,8 +105,10 @@ extension OutcomeReference {
 }
 
 extension Payment {
+    @inline(never) package var hasDeferral: Bool { deferral != nil }
+
     /// The requests whose answers are lost after a change of leader.
-    var pendingRequests: [AcquirerRequest] {
+    package var pendingRequests: [AcquirerRequest] {
         var found: [AcquirerRequest] = []
         for attempt in attempts {
             if attempt.state == .pending { found.append(.authorization(attempt: attempt.number)) }
