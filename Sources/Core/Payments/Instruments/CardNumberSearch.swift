@@ -34,13 +34,17 @@ extension CardNumber {
     @_specialize(where Text == String)
     public static func appears<Text: StringProtocol>(in text: Text, named name: String = "") -> Bool
     {
-        // Most texts end here. Digits of other scripts begin with a byte from 0xD9 on.
-        guard text.utf8.count(where: { $0 &- 0x30 < 10 || $0 >= 0xD9 }) >= 12 else { return false }
+        guard mayHaveEnoughDigits(text.utf8) else { return false }
         func search(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
             CardNumberSearch(text: Scalars(bytes), name: name).firstNumber(from: 0) != nil
         }
         return text.utf8.withContiguousStorageIfAvailable(search)
             ?? Array(text.utf8).withUnsafeBufferPointer(search)
+    }
+
+    /// False for most texts. Digits of other scripts begin with a byte from 0xD9 on.
+    private static func mayHaveEnoughDigits(_ utf8: some Sequence<UInt8>) -> Bool {
+        utf8.count(where: { $0 &- 0x30 < 10 || $0 >= 0xD9 }) >= 12
     }
 
     /// The text with `mask` for each card number. For texts of counterparts that cannot be refused.
@@ -62,7 +66,9 @@ extension CardNumber {
 
     /// Whether all digits of this very number follow each other in `text`, whatever stands between
     /// or around them.
-    public func isWritten(in text: some StringProtocol) -> Bool {
+    @_specialize(where Text == String)
+    public func isWritten<Text: StringProtocol>(in text: Text) -> Bool {
+        guard Self.mayHaveEnoughDigits(text.utf8) else { return false }
         let found = text.unicodeScalars.compactMap { $0.digit }
         return digits.read { own in
             guard found.count >= own.count else { return false }

@@ -1,3 +1,5 @@
+import Primitives
+
 /// The card numbers of test mode and their tokens, as the public API documents them
 /// (docs.stripe.com/testing, read in December 2026). The acquirer decides what a number does; this
 /// list only has the numbers, and those whose feature is not supported yet.
@@ -34,7 +36,8 @@ public enum TestCards {
 
     /// True for a number that may be used with test keys, and never with live ones.
     public static func contains(_ number: CardNumber) -> Bool {
-        allNumbers.contains(where: number.hasDigits)
+        let ending = number.digits.read { Int($0[$0.count - 2]) * 10 + Int($0[$0.count - 1]) }
+        return numbersByEnding[ending].contains(where: number.hasDigits)
     }
 
     /// Whether its history counts across merchants, so that this can be tried: the cards of
@@ -94,6 +97,16 @@ public enum TestCards {
     package static let allNumbers: [String] =
         tokens.map { $0.number } + countries.map { $0.number } + others
         + unbuilt.flatMap { $0.numbers }
+
+    /// By their last two digits, as every live card is looked for.
+    private static let numbersByEnding: [[String]] = {
+        var lists = [[String]](repeating: [], count: 100)
+        for number in allNumbers {
+            let ending = number.utf8.suffix(2).reduce(0) { $0 * 10 + Int($1 - UInt8(ascii: "0")) }
+            lists[ending].append(number)
+        }
+        return lists
+    }()
 
     private static let others: [String] = [
         "2223003122003222", "371449635398431", "6011000990139424", "6011981111111113",
