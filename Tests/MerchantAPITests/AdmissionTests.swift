@@ -26,6 +26,8 @@ private struct BusyNode {
     var callers: [Caller]
     /// The merchant whose shard is behind.
     var held: MerchantID?
+    /// Whether the shards have room only for merchants that do not flood.
+    var isHalfFull = false
     private var waiting: [Admission.Ticket: (caller: Int, since: Int)] = [:]
     private var milliseconds = 0
 
@@ -59,7 +61,8 @@ private struct BusyNode {
                 callers[place].sentCount = due
             }
             guard admission.nextTurn != nil else { continue }
-            for ticket in admission.beginTurn(at: now, isHeld: { [held] in $0 == held }) {
+            let (held, isHalfFull) = (held, isHalfFull)
+            for ticket in admission.beginTurn(at: now, isHeld: { $0 == held || $1 && isHalfFull }) {
                 let (caller, since) = waiting.removeValue(forKey: ticket)!
                 callers[caller].waits.append(milliseconds - since)
             }
@@ -132,6 +135,30 @@ struct AdmissionTests {
         // From then on the flood has every third turn.
         node.run(turns: 2)
         #expect((52...54).contains(node.callers[1].waits.count))
+    }
+
+    @Test("a flood leaves half of a shard's window to others, and does not starve")
+    func reserve() {
+        var node = BusyNode(Caller(0, rate: 0), Caller(1, rate: 200))
+        node.isHalfFull = true
+        node.send(200)
+        node.run(turns: 60)
+        let servedCount = node.callers[0].waits.count
+        #expect(servedCount <= Admission.countPerTurn)
+        #expect(node.callers[1].waits == Array(repeating: 0, count: 192))
+        node.run(turns: 20)
+        #expect(node.callers[0].waits.count >= servedCount + 17)
+    }
+
+    @Test(
+        "a live flood leaves no room to test mode, nor to itself",
+        arguments: [0, 200])
+    func noReserve(testRate: Int) {
+        var node = BusyNode(Caller(0, rate: 0), Caller(1, isLive: false, rate: testRate))
+        node.isHalfFull = true
+        node.send(200)
+        node.run(turns: 8)
+        #expect(node.callers[0].waits.count == 9 * Admission.countPerTurn)
     }
 
     @Test("two floods get equal shares")
@@ -228,7 +255,7 @@ struct AdmissionTests {
         _ = await pay("begun")
         _ = await pay("live", as: TestWorld.liveKey)
         _ = await world.post("/v1/payment_intents/\(Samples.paymentID)/capture", "")
-        world.loop.advance(by: AdmissionGate.pause)
+        world.loop.advance(by: Throttle.period)
         _ = await pay("new")
         #expect(world.gateway.requests.count == 5)
     }

@@ -5,6 +5,8 @@ package import Primitives
 package struct CommitWindow: Sendable {
     /// Two full batches of a busy shard.
     private static let countMin = 64
+    /// One of them, which a flood leaves free while other merchants send.
+    static let reserveCount = countMin / 2
     /// A commit within a region.
     private static let nearTime = Duration.milliseconds(5)
     /// One more entry for each of these beyond it: 10,000 entries a second, more than a loop makes.

@@ -34,13 +34,14 @@ package struct LeaderGuess: Hashable, Sendable {
     ///   - awaitsElection: whether this node's replica will hear of the next leader in a moment, so
     ///     that no member has to be asked at first.
     package func memberToAsk(
-        known: MemberID?, voters: [MemberID], own: MemberID, awaitsElection: Bool
+        known: MemberID?, voters: @autoclosure () -> [MemberID], own: MemberID,
+        awaitsElection: @autoclosure () -> Bool
     ) -> MemberID? {
         if let known, known == own { return nil }
         if let known, missed[known] == nil { return known }
-        if known == nil, awaitsElection, hint == nil, missed.isEmpty { return nil }
+        if known == nil, awaitsElection(), hint == nil, missed.isEmpty { return nil }
         if let hint, hint != own, missed[hint] == nil { return hint }
-        let others = voters.filter { $0 != own }
+        let others = voters().filter { $0 != own }
         guard !others.isEmpty else { return hint == own ? nil : hint }
         return others.first { missed[$0] == nil } ?? others[missCount % others.count]
     }

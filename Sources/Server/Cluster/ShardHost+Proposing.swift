@@ -41,10 +41,13 @@ extension ShardHost {
     }
 
     /// Whether enough commands wait for reads and commits to keep the shard busy. Loop only.
-    package nonisolated var hasBacklog: Bool {
-        onLoop { host in
+    ///
+    /// - Parameter forFlood: whether to count the places that a flood leaves to other merchants.
+    package nonisolated func hasBacklog(forFlood: Bool) -> Bool {
+        let reserve = forFlood ? CommitWindow.reserveCount : 0
+        return onLoop { host in
             host.pace.window.isFull(
-                waitingCount: host.loads.waiters.count + host.gathered.count,
+                waitingCount: host.loads.waiters.count + host.gathered.count + reserve,
                 openCount: host.proposals.count, at: loop.now)
         }
     }

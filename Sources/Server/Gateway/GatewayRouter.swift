@@ -72,7 +72,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         let directory = LinkDirectory(parts, ownRegion: region, home: home)
         self.links = directory
         let gate = AdmissionGate(loop: loop, metrics: metrics.registry) {
-            ShardAdmission.isBehind(shards.shard(of: $0.stem.slot).replica)
+            ShardAdmission.isBehind(shards.shard(of: $0.stem.slot).replica, forFlood: $1)
         }
         admission = gate
         atlas = options.atlas
@@ -229,8 +229,13 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     public func perform(_ request: MerchantRequest) async -> CommandReply {
         let shard = shards.shard(of: request.merchant.stem.slot)
         let begun = node.onLoop { $0.canaryMeter.isCounting } ? loop.now : nil
-        let reply = await within(request.deadline + Self.grace, else: .failure(.unavailable)) {
-            await shard.routeToLeader(request)
+        let reply: CommandReply
+        switch await shard.forward(request) {
+        case .reply(let given): reply = given
+        case .again(let mayBeDone):
+            reply = await within(request.deadline + Self.grace, else: .failure(.unavailable)) {
+                await shard.routeToLeader(request, mayBeDone: mayBeDone)
+            }
         }
         if let begun {
             let result = RequestResult(reply, to: request.command, after: loop.now - begun)

@@ -79,6 +79,9 @@ extension MerchantCommand {
         return code
     }
 
+    /// Overwrites the verification code, once the command has its reply.
+    package func wipeVerificationCode() { newMethod?.verificationCode?.wipe() }
+
     /// The payment that the command concerns; nil where it creates an object.
     package var payment: PaymentID? {
         switch self {

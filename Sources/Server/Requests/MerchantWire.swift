@@ -20,7 +20,7 @@ public import Primitives
 // A change of any part, or of a form in `Payments` within it, is a new version of the message.
 
 /// A request to the node that serves a merchant's shard.
-public enum MerchantAsk: Sendable {
+public indirect enum MerchantAsk: Sendable {
     /// The deadline is not in the bytes, as it is an instant of one node's clock: the frame has the
     /// time left instead.
     case command(MerchantRequest)
@@ -146,7 +146,7 @@ public enum MerchantAsk: Sendable {
 /// An answer of the node that serves a merchant's shard.
 public enum MerchantAnswer: Sendable {
     case command(CommandReply)
-    case query(QueryReply)
+    indirect case query(QueryReply)
 
     /// The version of the binary form.
     public static let formatVersion: UInt8 = 1
@@ -155,6 +155,16 @@ public enum MerchantAnswer: Sendable {
     /// some sixty refunds and disputes that each have a full form of 64 KiB; instead of a larger
     /// one, a failure is sent.
     public static let byteCountMax = 4 << 20
+
+    /// A reply as it may leave the leader: within a frame, and without a sealed card, which stays
+    /// at the shard's nodes and so in its jurisdiction.
+    package init(forPeer given: QueryReply, to query: MerchantQuery) {
+        var reply = given
+        if case .paymentMethod(let method?) = reply {
+            reply = .paymentMethod(method.withoutSealedCard)
+        }
+        self = .query(reply.cut(for: query, toByteCount: Self.byteCountMax - 16))
+    }
 
     /// The binary form. It is never sensitive: cards are sealed, and codes are not stored.
     public func encoded() -> [UInt8] {
@@ -165,6 +175,17 @@ public enum MerchantAnswer: Sendable {
         case .query(let reply): writer.fields(Tag.queryReply, reply)
         }
         return writer.bytes
+    }
+
+    /// The binary form behind the leader's spans. An answer beyond a frame's size is replaced: the
+    /// leader itself can still give it.
+    package func encoded(behind spans: [UInt8]) -> [UInt8] {
+        let bytes = spans.isEmpty ? encoded() : spans + encoded()
+        guard bytes.count > Self.byteCountMax - 16 else { return bytes }
+        return switch self {
+        case .command: spans + Self.command(.failure(.unavailable)).encoded()
+        case .query: spans + Self.query(.failure(.unavailable)).encoded()
+        }
     }
 
     /// Reads the output of `encoded`. The asker checks whether it `fits` the question.

@@ -215,15 +215,27 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
     // MARK: Asking
 
     /// The end of one attempt.
-    private enum Try<Reply: Sendable>: Sendable {
+    enum Try<Reply: Sendable>: Sendable {
         case reply(Reply)
         /// No usable answer.
         case again(mayBeDone: Bool)
     }
 
-    package func routeToLeader(_ request: MerchantRequest) async -> CommandReply {
-        defer { request.command.newMethod?.verificationCode?.wipe() }
-        var (shard, isRepeated) = (self, false)
+    /// The first attempt of a node that does not lead. It ends by the deadline, as any ask does.
+    func forward(_ request: MerchantRequest) async -> Try<CommandReply> {
+        guard serving.server == nil, loop.now < request.deadline else {
+            return .again(mayBeDone: false)
+        }
+        let result = await askLeader(request, false)
+        if case .reply = result { request.command.wipeVerificationCode() }
+        return result
+    }
+
+    package func routeToLeader(_ request: MerchantRequest, mayBeDone: Bool = false) async
+        -> CommandReply
+    {
+        defer { request.command.wipeVerificationCode() }
+        var (shard, isRepeated) = (self, mayBeDone)
         while loop.now < request.deadline {
             let begun = loop.now
             switch await shard.tryOnce(request, isRepeated) {
@@ -241,9 +253,13 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
     }
 
     private func tryOnce(_ request: MerchantRequest, _ isRepeat: Bool) async -> Try<CommandReply> {
-        if let gateway = await current() {
-            return await serveAsLeader(request, by: gateway)
-        }
+        guard let gateway = await current() else { return await askLeader(request, isRepeat) }
+        return await serveAsLeader(request, by: gateway)
+    }
+
+    @inline(never)
+    private func askLeader(_ request: MerchantRequest, _ isRepeat: Bool) async -> Try<CommandReply>
+    {
         var sent = request
         if !node.version.supports(.traces) { sent.timeline = nil }
         switch await ask(.command(sent), deadline: sent.deadline, sent.timeline, isRepeat) {
@@ -422,7 +438,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         switch question {
         case .command(var request):
             if isTraced { request.timeline = Timeline(from: loop.now) }
-            defer { request.command.newMethod?.verificationCode?.wipe() }
+            defer { request.command.wipeVerificationCode() }
             guard case .reply(let reply) = await serveAsLeader(request, by: gateway) else {
                 let isServed = gateway.serves(request.merchant.stem.slot)
                 return .moved(to: isServed ? nil : host.leaderToTell)
@@ -431,29 +447,21 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
                 "serve as leader", at: loop.now, ["sunny.shard": "\(group.rawValue)"])
             var spans = ByteWriter()
             if let timeline = request.timeline { spans.fields(timeline.spans) }
-            return Self.answer(
-                .command(reply), else: .command(.failure(.unavailable)), behind: spans.bytes)
-        case .query(let query, let asker):
-            guard await host.readBarrier() else { return .moved(to: nil) }
-            guard var reply = await answerHere(query, by: asker, deadline: deadline) else {
-                return .moved(to: host.leaderToTell)
-            }
-            // A sealed card does not leave the shard's nodes, which are in its jurisdiction.
-            if case .paymentMethod(let method?) = reply {
-                reply = .paymentMethod(method.withoutSealedCard)
-            }
-            reply = reply.cut(for: query, toByteCount: MerchantAnswer.byteCountMax - 16)
-            return Self.answer(.query(reply), else: .query(.failure(.unavailable)))
+            return .answer(MerchantAnswer.command(reply).encoded(behind: spans.bytes))
+        case .query(let query, let asker): return await serve(query, by: asker, deadline: deadline)
         }
     }
 
-    /// An answer beyond a frame's size is replaced: the leader itself can still give it.
-    private static func answer(
-        _ answer: MerchantAnswer, else other: MerchantAnswer, behind spans: [UInt8] = []
-    ) -> AskAnswer {
-        let bytes = spans + answer.encoded()
-        return .answer(
-            bytes.count <= MerchantAnswer.byteCountMax - 16 ? bytes : spans + other.encoded())
+    /// Not inlined, as the frames of commands would grow by its large values.
+    @inline(never)
+    private func serve(
+        _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
+    ) async -> AskAnswer {
+        guard await host.readBarrier() else { return .moved(to: nil) }
+        guard let reply = await answerHere(query, by: asker, deadline: deadline) else {
+            return .moved(to: host.leaderToTell)
+        }
+        return .answer(MerchantAnswer(forPeer: reply, to: query).encoded(behind: []))
     }
 
     // MARK: Events of links

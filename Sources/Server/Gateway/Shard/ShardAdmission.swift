@@ -10,22 +10,24 @@ struct ShardAdmission: Sendable {
     let replica: Replica<GatewayMachine>
 
     /// Further commands would only wait behind the gate, where they have no order.
-    static func isBehind(_ replica: Replica<GatewayMachine>) -> Bool {
+    static func isBehind(_ replica: Replica<GatewayMachine>, forFlood: Bool = false) -> Bool {
         replica.host.servingTerm != nil
-            && (replica.host.hasBacklog || replica.unwrittenCount > ShardGateway.unwrittenCountMax)
+            && (replica.host.hasBacklog(forFlood: forFlood)
+                || replica.unwrittenCount > ShardGateway.unwrittenCountMax)
     }
 
-    /// Returns when a forwarded request may begin; false when it is shed. Requests without an API
-    /// key are operators', the nodes' own or those of pages, and do not wait.
+    /// Returns when a forwarded request may begin; false when it is shed.
     func admits(_ question: MerchantAsk) async -> Bool {
-        guard replica.host.servingTerm != nil, let (owner, urgency) = Self.traffic(of: question)
+        guard replica.host.servingTerm != nil, let (owner, urgency) = question.traffic,
+            !gate.admitsAtOnce(owner, urgency)
         else { return true }
-        if case .command(let request) = question,
-            replica.aggregate(.idempotency(request.claim, in: replica.group)) != nil
-        {
-            return await gate.admit(owner, .completion)
-        }
-        return await gate.admit(owner, urgency)
+        return await gate.admit(owner, isRetry(question) ? .completion : urgency)
+    }
+
+    @inline(never)
+    private func isRetry(_ question: MerchantAsk) -> Bool {
+        guard case .command(let request) = question else { return false }
+        return replica.aggregate(.idempotency(request.claim, in: replica.group)) != nil
     }
 
     /// Pauses the scheduler after it has started some items.
@@ -36,18 +38,12 @@ struct ShardAdmission: Sendable {
         await gate.loop.sleep(for: gate.pause(afterDueItems: count, isHeld: isBehind))
     }
 
-    /// The answer to a request that the leader has shed. Nil, after a pause, for one that has to be
-    /// sent again: a command that may have begun, or a read that a command's answer may need.
+    /// The answer to a request that the leader has shed; nil, after a pause, to send it again.
     func answer(toShed question: MerchantAsk, mayHaveBegun: Bool) async -> MerchantAnswer? {
-        if let (owner, urgency) = Self.traffic(of: question) { gate.leaderRefused(owner, urgency) }
-        switch question {
-        case .command where !mayHaveBegun: return .command(.failure(.overloaded))
-        case .query(let query, _) where Urgency(query) == .list:
-            return .query(.failure(.overloaded))
-        case .command, .query:
-            await gate.loop.sleep(for: AdmissionGate.pause)
-            return nil
-        }
+        if let (owner, urgency) = question.traffic { gate.leaderRefused(owner, urgency) }
+        if let refusal = question.refusal(mayHaveBegun: mayHaveBegun) { return refusal }
+        await gate.loop.sleep(for: Throttle.period)
+        return nil
     }
 
     /// Has the leader's gateway perform a command, on the newest state.
@@ -70,14 +66,5 @@ struct ShardAdmission: Sendable {
     func needsBarrier(before request: MerchantRequest) -> Bool {
         guard case .createPayment = request.command else { return true }
         return !replica.host.mayConfirmByCommit
-    }
-
-    private static func traffic(of question: MerchantAsk) -> (MerchantMode, Urgency)? {
-        switch question {
-        case .command(let request):
-            request.keyDigest == nil ? nil : (request.owner, Urgency(request.command))
-        case .query(let query, let asker):
-            asker.keyDigest == nil ? nil : (MerchantMode(asker), Urgency(query))
-        }
     }
 }

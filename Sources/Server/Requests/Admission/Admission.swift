@@ -5,7 +5,8 @@ package import Primitives
 //
 // A turn of the loop finishes the work that is ready, and begins a few requests, but none for a
 // shard that is behind with those that it has. So they wait here only for the node's own work: not
-// for an acquirer, a far region or an election.
+// for an acquirer, a far region or an election. A flood counts its shard as behind earlier than
+// other merchants do, so that they find room there, and a short way through.
 //
 //   arrives ─┬─ the turn has room ─────────────────────────────────────────────▶ admitted
 //            └─ waits ─┬─ live before test, merchants in turn, urgent first ───▶ admitted
@@ -29,10 +30,15 @@ package struct Admission: Sendable {
         var count = 0
         /// As of the present turn.
         var isHeld = false
+        /// As of the present turn: its shard has room, but for others.
+        var isYielding = false
         /// The round in which it is served next.
         var round: Int
+
+        var isFlood: Bool { count > Admission.waitingCountMin / 4 }
     }
 
+    private typealias Arrival = (merchant: MerchantID, at: MonotonicInstant)
     private typealias Place = (flow: Int, lane: Int)
 
     /// Enough to share writes and syncs, and some milliseconds of work.
@@ -63,6 +69,8 @@ package struct Admission: Sendable {
     private var nextRounds: [MerchantMode: Int] = [:]
     private var lastTicket: Ticket = 0
     private var lastArrival: MonotonicInstant?
+    /// The last requests that had to wait and were of no flood: of any mode, and of live mode.
+    private var lastModest: (any: Arrival?, live: Arrival?) = (nil, nil)
     private var room = countPerTurn
     private var lastLook = (at: MonotonicInstant(nanoseconds: 0), waitingCount: 0)
     private var admittedSinceLook = 0
@@ -76,19 +84,27 @@ package struct Admission: Sendable {
 
     package init() {}
 
-    /// Returns nil for a request that begins at once. `shed` follows a ticket.
+    /// Counts a request that begins at once; false for one that has to `arrive`.
     ///
     /// - Parameter isHeld: whether the merchant's shard is behind.
+    package mutating func beginsAtOnce(
+        _ urgency: Urgency, isHeld: Bool, at now: MonotonicInstant
+    ) -> Bool {
+        look(at: now)
+        lastArrival = now
+        guard room > 0, waitingCount == 0, urgency != .list || takesLists, !isHeld else {
+            return false
+        }
+        room -= 1
+        admittedSinceLook += 1
+        return true
+    }
+
+    /// Returns nil for a request that begins at once. `shed` follows a ticket.
     package mutating func arrive(
         _ owner: MerchantMode, _ urgency: Urgency, isHeld: Bool, at now: MonotonicInstant
     ) -> Ticket? {
-        look(at: now)
-        lastArrival = now
-        if room > 0, waitingCount == 0, !isHeld, urgency != .list || takesLists {
-            room -= 1
-            admittedSinceLook += 1
-            return nil
-        }
+        if beginsAtOnce(urgency, isHeld: isHeld, at: now) { return nil }
         let place = flows.firstIndex { $0.owner == owner } ?? flows.count
         if place == flows.count {
             flows.append(Flow(owner: owner, round: nextRounds.removeValue(forKey: owner) ?? 0))
@@ -97,6 +113,10 @@ package struct Admission: Sendable {
         flows[place].lanes[urgency.rawValue].append(Waiter(ticket: lastTicket, since: now))
         flows[place].count += 1
         waitingCount += 1
+        if !flows[place].isFlood {
+            lastModest.any = (owner.merchant, now)
+            if owner.isLive { lastModest.live = lastModest.any }
+        }
         return lastTicket
     }
 
@@ -136,12 +156,21 @@ package struct Admission: Sendable {
     }
 
     /// Returns the requests that begin now.
-    package mutating func beginTurn(at now: MonotonicInstant, isHeld: (MerchantID) -> Bool)
-        -> [Ticket]
-    {
+    ///
+    /// - Parameter isHeld: whether the merchant's shard is behind, or is so for a flood.
+    package mutating func beginTurn(
+        at now: MonotonicInstant, isHeld: (MerchantID, _ forFlood: Bool) -> Bool
+    ) -> [Ticket] {
         look(at: now)
         room = Self.countPerTurn
-        for flow in flows.indices { flows[flow].isHeld = isHeld(flows[flow].owner.merchant) }
+        let hasLiveFlood = flows.contains { $0.owner.isLive && $0.isFlood }
+        for flow in flows.indices {
+            let owner = flows[flow].owner
+            // Test mode must not take the room that a live flood leaves.
+            let yields = hasLiveFlood && !owner.isLive || isFloodBesideOthers(flow, at: now)
+            flows[flow].isHeld = isHeld(owner.merchant, false)
+            flows[flow].isYielding = yields && isHeld(owner.merchant, true)
+        }
         var admitted: [Ticket] = []
         while let place = oldest(beyond: Self.waitMax, evenIfHeld: true, now) {
             admitted.append(take(place, isServed: true))
@@ -153,6 +182,13 @@ package struct Admission: Sendable {
         }
         admittedSinceLook += admitted.count
         return admitted
+    }
+
+    private func isFloodBesideOthers(_ flow: Int, at now: MonotonicInstant) -> Bool {
+        let owner = flows[flow].owner
+        guard flows[flow].isFlood, let other = owner.isLive ? lastModest.live : lastModest.any
+        else { return false }
+        return other.merchant != owner.merchant && now - other.at < Self.lagMax
     }
 
     private func mayBegin(_ place: Place) -> Bool {
@@ -182,7 +218,8 @@ package struct Admission: Sendable {
 
     private func next(isLive: Bool) -> Place? {
         var found: Place?
-        for flow in flows.indices where flows[flow].owner.isLive == isLive {
+        for flow in flows.indices
+        where flows[flow].owner.isLive == isLive && !flows[flow].isYielding {
             guard found.map({ round(of: flow) < round(of: $0.flow) }) ?? true,
                 let lane = flows[flow].lanes.lastIndex(where: { !$0.isEmpty }),
                 mayBegin((flow, lane))
@@ -208,7 +245,7 @@ package struct Admission: Sendable {
     private mutating func take(_ place: Place, isServed: Bool) -> Ticket {
         if isServed {
             // A flood also pays for its refusals, which take processor time from the others.
-            let isFlood = flows[place.flow].count > Self.waitingCountMin / 4
+            let isFlood = flows[place.flow].isFlood
             flows[place.flow].round = round(of: place.flow) + (isFlood ? 2 : 1)
             round = max(round, flows[place.flow].round)
         }

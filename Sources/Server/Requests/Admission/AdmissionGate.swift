@@ -16,24 +16,23 @@ public actor AdmissionGate: LoopActor {
         let urgency: Urgency
     }
 
-    /// The time for which a leader's refusal holds for like requests, which are then refused before
-    /// they cost anything. The leader has waiting ones for longer than that.
-    package static let pause = Duration.milliseconds(100)
-    /// Far more than are refused within one pause.
-    private static let pausedCountMax = 4096
+    /// Whether the merchant's shard is led here, and has enough to do. See `Admission.beginTurn`.
+    package typealias Backlog = @Sendable (MerchantID, _ forFlood: Bool) -> Bool
 
-    private let isBehind: @Sendable (MerchantID) -> Bool
+    /// Far more than are refused at one time.
+    private static let throttleCountMax = 4096
+
+    private let isBehind: Backlog
     private var admission = Admission()
     private var waiters: [Admission.Ticket: Resumption<Bool>] = [:]
     private var isTurnAwaited = false
-    private var pausedUntil: [Traffic: MonotonicInstant] = [:]
+    private var throttles: [Traffic: Throttle] = [:]
     private let refusals: MetricRegistry.Counter
     private let waits: MetricRegistry.Histogram
 
-    /// - Parameter isBehind: whether the merchant's shard is led here, and has enough to do.
     package init(
         loop: any NodeLoop, metrics: MetricRegistry = MetricRegistry(),
-        isBehind: @escaping @Sendable (MerchantID) -> Bool = { _ in false }
+        isBehind: @escaping Backlog = { _, _ in false }
     ) {
         self.isBehind = isBehind
         self.loop = loop
@@ -44,14 +43,30 @@ public actor AdmissionGate: LoopActor {
             "sunny_admission_wait_seconds", "The wait of requests that could not begin at once.")
     }
 
+    /// True for a request that begins now, as nearly all do; any other has to call `admit`. Loop
+    /// only.
+    package nonisolated func admitsAtOnce(_ owner: MerchantMode, _ urgency: Urgency) -> Bool {
+        onLoop { $0.beginsAtOnce(Traffic(owner: owner, urgency: urgency)) }
+    }
+
+    private func beginsAtOnce(_ traffic: Traffic) -> Bool {
+        let isHeld = isBehind(traffic.owner.merchant, false)
+        guard throttles.isEmpty || throttles[traffic] == nil,
+            admission.beginsAtOnce(traffic.urgency, isHeld: isHeld, at: loop.now)
+        else { return false }
+        awaitTurn()
+        return true
+    }
+
     /// Returns when the request may begin; false when it is shed.
     package func admit(_ owner: MerchantMode, _ urgency: Urgency) async -> Bool {
         let (traffic, arrived) = (Traffic(owner: owner, urgency: urgency), loop.now)
-        if let end = pausedUntil[traffic] {
-            if arrived < end { return refuse(traffic, overloaded: "leader") }
-            pausedUntil[traffic] = nil
+        if throttles[traffic]?.hasEnded(at: arrived) == true { throttles[traffic] = nil }
+        guard throttles[traffic]?.passes(at: arrived) ?? true else {
+            return refuse(traffic, overloaded: "leader")
         }
-        let ticket = admission.arrive(owner, urgency, isHeld: isBehind(owner.merchant), at: arrived)
+        let isHeld = isBehind(owner.merchant, false)
+        let ticket = admission.arrive(owner, urgency, isHeld: isHeld, at: arrived)
         awaitTurn()
         guard let ticket else { return true }
         let isAdmitted = await loop.suspend { waiter in
@@ -66,9 +81,11 @@ public actor AdmissionGate: LoopActor {
     /// The leader of the merchant's shard has shed such a request. Loop only.
     package nonisolated func leaderRefused(_ owner: MerchantMode, _ urgency: Urgency) {
         onLoop { gate in
-            if gate.pausedUntil.count >= Self.pausedCountMax { gate.pausedUntil = [:] }
+            let now = loop.now
+            if gate.throttles.count >= Self.throttleCountMax { gate.throttles = [:] }
             for lesser in Urgency.allCases[...urgency.rawValue] {
-                gate.pausedUntil[Traffic(owner: owner, urgency: lesser)] = loop.now + Self.pause
+                gate.throttles[Traffic(owner: owner, urgency: lesser), default: Throttle(at: now)]
+                    .noteRefusal(at: now)
             }
         }
     }

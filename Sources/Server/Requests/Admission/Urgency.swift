@@ -1,3 +1,5 @@
+package import Payments
+
 /// The kinds of requests, in the order in which an overloaded node sheds them.
 package enum Urgency: Int, CaseIterable, Sendable {
     /// Lists and searches.
@@ -34,6 +36,28 @@ package enum Urgency: Int, CaseIterable, Sendable {
         case .list: "list"
         case .payment: "payment"
         case .completion: "completion"
+        }
+    }
+}
+
+extension MerchantAsk {
+    /// Nil without an API key: such asks are operators', the nodes' own or those of pages, and do
+    /// not wait.
+    package var traffic: (owner: MerchantMode, urgency: Urgency)? {
+        switch self {
+        case .command(let request):
+            request.keyDigest == nil ? nil : (request.owner, Urgency(request.command))
+        case .query(let query, let asker):
+            asker.keyDigest == nil ? nil : (MerchantMode(asker), Urgency(query))
+        }
+    }
+
+    /// The answer when it is shed. Nil for one that has to be sent again: a command that may have
+    /// begun, or a read that a command's answer may need.
+    package func refusal(mayHaveBegun: Bool) -> MerchantAnswer? {
+        switch self {
+        case .command: mayHaveBegun ? nil : .command(.failure(.overloaded))
+        case .query(let query, _): Urgency(query) == .list ? .query(.failure(.overloaded)) : nil
         }
     }
 }

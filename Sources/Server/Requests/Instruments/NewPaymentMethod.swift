@@ -4,14 +4,14 @@ public import Primitives
 /// The source of a payment's card.
 public enum MethodSource: Sendable {
     case stored(PaymentMethodID)
-    indirect case new(NewPaymentMethod)
+    case new(NewPaymentMethod)
 
     package var storedID: PaymentMethodID? { if case .stored(let id) = self { id } else { nil } }
     var newMethod: NewPaymentMethod? { if case .new(let new) = self { new } else { nil } }
 }
 
-/// A newly tokenized instrument.
-public struct NewPaymentMethod: Sendable {
+/// A newly tokenized instrument. A class, as it is large and passes many hands.
+public final class NewPaymentMethod: Sendable {
     /// Chosen before sealing, as the seal is bound to it.
     public let id: PaymentMethodID
     public let instrument: Instrument
@@ -54,19 +54,17 @@ extension NewPaymentMethod {
         writer.fields(billing, metadata)
     }
 
-    init(
-        from reader: inout ByteReader, _ code: SensitiveBytes?
-    ) throws(DecodingError) {
-        id = try reader.field()
-        instrument = try reader.field()
+    convenience init(from reader: inout ByteReader, _ code: SensitiveBytes?) throws(DecodingError) {
+        let id: PaymentMethodID = try reader.field()
+        let instrument: Instrument = try reader.field()
         let start = reader.offset
-        sealedCard = try reader.field()
+        let sealedCard: [UInt8] = try reader.field()
         guard sealedCard.count <= Self.sealedByteCountMax else {
             throw .invalid(what: "size of a sealed card", offset: start)
         }
-        billing = try reader.field()
-        metadata = try reader.field()
-        verificationCode = code
+        self.init(
+            id: id, instrument: instrument, sealedCard: sealedCard, verificationCode: code,
+            billing: try reader.field(), metadata: try reader.field())
     }
 }
 
