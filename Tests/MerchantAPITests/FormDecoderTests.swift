@@ -53,6 +53,27 @@ struct FormDecoderTests {
         #expect(error?.message.contains("4242") == false)
     }
 
+    @Test("every name and group that was sent is found, and none that only looks alike")
+    func lookUps() throws {
+        var parameters = try FormDecoder.decode("ab=1&é[ü][0]=2&c[]=3".utf8)
+        #expect(try parameters.take("ab") == "1" && parameters.take("é[ü][0]") == "2")
+        #expect(try parameters.takeArray("c") == ["3"])
+        for group in ["é", "é[ü]", "c"] {
+            #expect(throws: APIError.self) { try parameters.take(group) }
+        }
+        // These have the length and the first byte of a name that was sent.
+        for absent in ["ac", "é[ö]", "c[1]"] { #expect(try parameters.take(absent) == nil) }
+        try parameters.finish()
+    }
+
+    @Test("a filter has all its names, and few others")
+    func filter() {
+        let names = (0..<200).map { String(repeating: $0 % 2 == 0 ? "a" : "é", count: $0) }
+        #expect(names.allSatisfy { NameFilter([$0]).mayContain($0) })
+        let filter = NameFilter(["amount", "confirm", "currency", "payment_method"])
+        #expect(names.count(where: filter.mayContain) < 20)
+    }
+
     @Test("the bounds are exact")
     func bounds() throws {
         func count(_ text: String) -> Int? { try? FormDecoder.decode(text.utf8).entries.count }

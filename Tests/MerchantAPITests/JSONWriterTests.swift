@@ -18,6 +18,19 @@ struct JSONWriterTests {
         #expect(written == expected)
     }
 
+    @Test("a text is the same wherever its buffer has to grow")
+    func growth() {
+        for count in Array(1970...2005) + [10_000] {
+            let long = String(repeating: "x", count: count)
+            let written = text { writer in
+                writer.member("a", long)
+                writer.member("b", Int64(1_234_567_890))
+                writer.member("c", Int64(0))
+            }
+            #expect(written == "{\n  \"a\": \"\(long)\",\n  \"b\": 1234567890,\n  \"c\": 0\n}\n")
+        }
+    }
+
     @Test("members keep their order and empty containers stay on one line")
     func layout() {
         let written = text { writer in

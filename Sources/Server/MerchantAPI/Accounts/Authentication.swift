@@ -39,15 +39,21 @@ package struct Caller: Sendable {
 }
 
 /// The key of a request.
-struct CallerKey: Sendable {
+struct CallerKey: Sendable, CustomReflectable {
     /// SHA-256 of the whole key.
     let digest: [UInt8]
+    fileprivate let bytes: ArraySlice<UInt8>
+
     /// The account that the key names; nil for a key of a configuration file.
-    let merchant: MerchantID?
+    var merchant: MerchantID? { Authentication.account(in: bytes) }
     /// Its kind and last characters.
-    let shown: String
+    var shown: String { Authentication.masked(bytes) }
     /// The text of a publishable key; nil for another key.
-    let publishable: String?
+    var publishable: String? {
+        bytes.starts(with: "pk_".utf8) ? String(decoding: bytes, as: UTF8.self) : nil
+    }
+
+    var customMirror: Mirror { Mirror(self, children: [:]) }
 }
 
 // A key that `sunny keys` makes names its account: any node finds the account's shard by the key
@@ -57,6 +63,8 @@ struct CallerKey: Sendable {
 
 /// Reads the key of a request.
 enum Authentication {
+    fileprivate typealias Bytes = ArraySlice<UInt8>
+
     /// The longest key that is looked at; ours have about 50 characters.
     private static let keyByteCountMax = 256
     private static let prefixes = [
@@ -80,11 +88,8 @@ enum Authentication {
                     + "'Authorization: Bearer YOUR_SECRET_KEY'. See "
                     + "https://stripe.com/docs/api#authentication for details.")
         }
-        let shown = masked(key)
-        guard key.count <= keyByteCountMax else { throw .unknownKey(shown) }
-        return CallerKey(
-            digest: sha256(key), merchant: account(in: key), shown: shown,
-            publishable: key.starts(with: "pk_".utf8) ? String(decoding: key, as: UTF8.self) : nil)
+        guard key.count <= keyByteCountMax else { throw .unknownKey(masked(key)) }
+        return CallerKey(digest: sha256(Array(key)), bytes: key)
     }
 
     /// The access token of a request: a JWT, which is longer than any key.
@@ -101,56 +106,53 @@ enum Authentication {
         authorization.flatMap(credentials).flatMap { split($0).fault }
     }
 
-    private static func split(_ credentials: [UInt8]) -> (key: [UInt8], fault: String?) {
+    private static func split(_ credentials: Bytes) -> (key: Bytes, fault: String?) {
         let mark = "+fault=".utf8
         guard let start = credentials.lastIndex(of: UInt8(ascii: "+")),
             credentials[start...].starts(with: mark)
         else { return (credentials, nil) }
         let name = String(decoding: credentials[(start + mark.count)...], as: UTF8.self)
-        return (Array(credentials[..<start]), name)
+        return (credentials[..<start], name)
     }
 
-    private static func account(in key: [UInt8]) -> MerchantID? {
-        guard let prefix = prefixes.first(where: { key.starts(with: $0.utf8) }),
-            key.count >= prefix.utf8.count + IdentifierStem.characterCount + 16
+    /// Empty for a key without one of `prefixes`.
+    private static func prefix(of key: Bytes) -> Bytes {
+        key.prefix(prefixes.first { key.starts(with: $0.utf8) }?.utf8.count ?? 0)
+    }
+
+    fileprivate static func account(in key: Bytes) -> MerchantID? {
+        let prefix = prefix(of: key)
+        guard !prefix.isEmpty, key.count >= prefix.count + IdentifierStem.characterCount + 16
         else { return nil }
         return IdentifierStem(
-            utf8: key.dropFirst(prefix.utf8.count).prefix(IdentifierStem.characterCount)
+            utf8: key.dropFirst(prefix.count).prefix(IdentifierStem.characterCount)
         ).map(MerchantID.init)
     }
 
     /// The key of `Bearer <key>` or `Basic <base64 of key:>`.
-    private static func credentials(in authorization: String) -> [UInt8]? {
-        let words = Array(authorization.utf8).split(separator: UInt8(ascii: " "), maxSplits: 1)
-        guard words.count == 2 else { return nil }
-        let credentials = Array(words[1]).trimmingBlanks
-        switch String(decoding: words[0], as: UTF8.self).lowercased() {
-        case "bearer":
-            return credentials
-        case "basic":
-            guard let decoded = Base64.decoded(credentials) else { return nil }
-            return Array(decoded.prefix { $0 != UInt8(ascii: ":") })
-        default:
-            return nil
-        }
+    private static func credentials(in authorization: String) -> Bytes? {
+        let blank = UInt8(ascii: " ")
+        let words = Array(authorization.utf8).drop { $0 == blank }
+        let scheme = words.prefix { $0 != blank }
+        var credentials = words[scheme.endIndex...].drop { $0 == blank }
+        while credentials.last == blank { credentials.removeLast() }
+        // The bit makes a capital letter small.
+        if scheme.elementsEqual("bearer".utf8, by: { $0 | 0x20 == $1 }) { return credentials }
+        guard scheme.elementsEqual("basic".utf8, by: { $0 | 0x20 == $1 }) else { return nil }
+        return Base64.decoded(Array(credentials))?.prefix { $0 != UInt8(ascii: ":") }
     }
 
     /// The kind of the key and its last four characters; the number of stars is constant.
-    private static func masked(_ key: [UInt8]) -> String {
-        let isPlain = key.allSatisfy { byte in
-            switch byte {
-            case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "_"):
-                true
-            default: false
-            }
-        }
-        let stars = String(repeating: "*", count: 8)
-        guard isPlain else { return stars }
-        let prefix = prefixes.first { key.starts(with: $0.utf8) }
+    fileprivate static func masked(_ key: Bytes) -> String {
+        let isPlain = key.allSatisfy { $0 == UInt8(ascii: "_") || Base62.value(of: $0) != nil }
+        guard isPlain else { return "********" }
+        var shown: [UInt8] = []
+        shown.reserveCapacity(20)
+        shown += prefix(of: key)
+        shown += repeatElement(UInt8(ascii: "*"), count: 8)
         // Four characters of a short key would be most of it.
-        let tail = key.count >= 20 ? String(decoding: key.suffix(4), as: UTF8.self) : ""
-        return (prefix ?? "") + stars + tail
+        if key.count >= 20 { shown += key.suffix(4) }
+        return String(decoding: shown, as: UTF8.self)
     }
 }
 
@@ -168,13 +170,5 @@ extension APIError {
 
     fileprivate static func unauthenticated(_ message: String) -> APIError {
         APIError(status: 401, kind: .invalidRequest, message: message)
-    }
-}
-
-extension [UInt8] {
-    fileprivate var trimmingBlanks: [UInt8] {
-        let blank = UInt8(ascii: " ")
-        guard first == blank || last == blank else { return self }
-        return Array(drop { $0 == blank }.reversed().drop { $0 == blank }.reversed())
     }
 }

@@ -48,6 +48,7 @@ extension MerchantService {
     }
 
     /// Asks the account that the key names.
+    @inline(never)
     func accountHolder(of key: CallerKey, _ request: APIRequest) async throws(APIError) -> Caller {
         guard let merchant = key.merchant else { throw reject(.unknownKey(key.shown), request) }
         // This node may be the last to hear that there are accounts.

@@ -48,6 +48,9 @@ struct IncomingIDs {
         "tax_rates": "txr_", "charge": uncopied, "invoice": uncopied, "payment_intent": uncopied,
     ]
 
+    private static let cursors = ["starting_after", "ending_before", "page"]
+    private static let names = NameFilter(Array(parameters.keys) + cursors + ["id"])
+
     /// Groups with users' names, and with ids that have to stay the processor's: those of a card
     /// by reference, and of a cut-over's customers.
     private static let verbatim = ["metadata", "processor", "share"]
@@ -58,10 +61,11 @@ struct IncomingIDs {
     init(_ match: RouteMatch, _ parameters: Parameters, of merchant: MerchantID) {
         self.merchant = merchant
         let segments = match.route.segments
-        for (before, segment) in zip(segments, segments.dropFirst()) {
-            if segment == ":id" {
+        for place in segments.indices.dropFirst() {
+            let before = segments[place - 1]
+            if segments[place] == ":id" {
                 note(match.id, at: .id, Self.collections[before], isSubject: true)
-            } else if segment == ":part" {
+            } else if segments[place] == ":part" {
                 note(match.part, at: .part, Self.collections[before], isSubject: false)
             }
         }
@@ -75,13 +79,15 @@ struct IncomingIDs {
 
     private static func prefix(at path: [String], of segments: [String]) -> String? {
         func isIndex(_ segment: String) -> Bool { segment.utf8.first ?? 0 <= UInt8(ascii: "9") }
-        guard let place = path.lastIndex(where: { !isIndex($0) }) else { return nil }
+        guard let place = path.lastIndex(where: { !isIndex($0) }), names.mayContain(path[place])
+        else { return nil }
         let prefix =
-            switch path[place] {
-            case "starting_after", "ending_before", "page":
+            if cursors.contains(path[place]) {
                 segments.last { $0 != "search" }.flatMap { collections[$0] }
-            case "id": path.contains("items") ? "si_" : nil
-            default: parameters[path[place]]
+            } else if path[place] == "id" {
+                path.contains("items") ? "si_" : nil
+            } else {
+                parameters[path[place]]
             }
         return prefix == nil || path.contains(where: verbatim.contains) ? nil : prefix
     }
@@ -91,9 +97,10 @@ struct IncomingIDs {
     ) {
         guard let prefix, (1...Alias.foreignByteCountMax).contains(text.utf8.count) else { return }
         let isToken = text.utf8.starts(with: "pm_card_".utf8) || text.utf8.starts(with: "tok_".utf8)
+        guard !isToken else { return }
         if merchant.hasMade(text) {
             hasNative = true
-        } else if !isToken {
+        } else {
             foreign.append(Found(place: place, text: text, prefix: prefix, isSubject: isSubject))
         }
     }

@@ -31,6 +31,7 @@ struct KnownNames {
 
 extension MerchantService {
     /// Makes a request's ids native, or returns Stripe's answer to it.
+    @inline(never)
     func resolve(
         _ ids: IncomingIDs, in match: inout RouteMatch, _ parameters: inout Parameters,
         by caller: Caller, _ exchange: Exchange
@@ -52,6 +53,7 @@ extension MerchantService {
 
     /// Programs such as dj-stripe name their account at Stripe in every request. Any other is
     /// refused, so that a request for a connected account never acts on the platform's.
+    @inline(never)
     func confirm(
         _ account: String, isOf caller: Caller, by deadline: MonotonicInstant
     ) async throws(APIError) {

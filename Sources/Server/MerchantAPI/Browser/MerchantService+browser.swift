@@ -15,6 +15,7 @@ extension MerchantService {
         return try await holder(ofPublishable: key, request)
     }
 
+    @inline(never)
     func holder(
         ofPublishable key: CallerKey, _ request: APIRequest
     ) async throws(APIError) -> Caller {
@@ -55,6 +56,7 @@ extension MerchantService {
 
     /// Refuses a publishable key of the node's file once its merchant is closed. The shard does
     /// not know that key, and so cannot refuse it with the request.
+    @inline(never)
     func confirmOpen(_ caller: Caller, by deadline: MonotonicInstant) async throws(APIError) {
         let reply = await gateway.answer(
             .account, by: caller.asker(in: gateway.clusterVersion), deadline: deadline)

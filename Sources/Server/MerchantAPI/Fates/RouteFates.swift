@@ -5,29 +5,48 @@ struct RouteFates: Sendable {
         case refuse(reason: String, unless: Set<String>)
     }
 
-    /// By names without indexes.
-    private var rules: [String: Rule] = [:]
+    /// The rules of a name and of the names below it, without indexes.
+    private struct Group: Sendable {
+        var rule: Rule?
+        private var members: [String: Group] = [:]
+        private var memberNames = NameFilter()
+
+        var isEmpty: Bool { members.isEmpty }
+
+        subscript(segment: String) -> Group? {
+            memberNames.mayContain(segment) ? members[segment] : nil
+        }
+
+        mutating func set(_ rule: Rule, at path: ArraySlice<Substring>) {
+            guard let first = path.first.map(String.init) else { return self.rule = rule }
+            memberNames.insert(first)
+            members[first, default: Group()].set(rule, at: path.dropFirst())
+        }
+    }
+
+    private var root = Group()
 
     /// - Parameter template: that of a route, such as `POST /v1/customers/:id`.
     static func of(_ template: String) -> RouteFates { byTemplate[template] ?? RouteFates() }
 
-    var isEmpty: Bool { rules.isEmpty }
+    var isEmpty: Bool { root.isEmpty }
 
     /// True for a parameter that is accepted without effect, and false for one without a fate.
     func accepts(_ entry: Parameters.Entry) throws(APIError) -> Bool {
-        var (name, last) = ("", Rule?.none)
+        var (group, last) = (Optional(root), Rule?.none)
         // The error names the widest group that is refused.
         var refusedDepth: Int?
         for (depth, segment) in entry.path.enumerated() where depth == 0 || Int(segment) == nil {
-            name += depth == 0 ? segment : "[\(segment)]"
-            guard let rule = rules[name] else { continue }
+            group = group?[segment]
+            guard let found = group else { break }
+            guard let rule = found.rule else { continue }
             last = rule
             if case .refuse = rule, refusedDepth == nil { refusedDepth = depth }
         }
         guard case .refuse(let reason, let values)? = last, let refusedDepth else {
             return last != nil
         }
-        if rules[name] != nil, entry.secret == nil, values.contains(entry.value.lowercased()) {
+        if group?.rule != nil, entry.secret == nil, values.contains(entry.value.lowercased()) {
             return true
         }
         let refused = Parameters.name(of: Array(entry.path[...refusedDepth]))
@@ -41,7 +60,9 @@ struct RouteFates: Sendable {
             for scope in fate.scopes {
                 let rules = words(scope.names).flatMap { Self.rules($0, fate.kind, reason) }
                 for template in templates(scope.routes) {
-                    fates[template, default: RouteFates()].rules.merge(rules) { $1 }
+                    for (path, rule) in rules {
+                        fates[template, default: RouteFates()].root.set(rule, at: path[...])
+                    }
                 }
             }
         }
@@ -62,13 +83,13 @@ struct RouteFates: Sendable {
 
     private static func rules(
         _ word: String, _ kind: ParameterFate.Kind, _ reason: String
-    ) -> [(String, Rule)] {
+    ) -> [(path: [Substring], rule: Rule)] {
         let halves = word.split(separator: "=", omittingEmptySubsequences: false)
         let values = halves.dropFirst().flatMap {
             $0.split(separator: "|", omittingEmptySubsequences: false).flatMap(forEachMethod)
         }
         let rule = kind == .refused ? Rule.refuse(reason: reason, unless: Set(values)) : .ignore
-        return forEachMethod(halves[0]).map { ($0, rule) }
+        return forEachMethod(halves[0]).map { ($0.split { $0 == "[" || $0 == "]" }, rule) }
     }
 
     /// The placeholder is the only word in capitals.

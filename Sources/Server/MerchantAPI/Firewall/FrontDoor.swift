@@ -207,6 +207,7 @@ package actor FrontDoor: LoopActor {
     // MARK: Steps
 
     /// An enforced `Allow` overrides the `Block` rules of its own owner only.
+    @inline(never)
     private func applyRules(
         _ passage: inout Passage, _ request: APIRequest, _ merchant: MerchantMode?,
         isAuthenticated: Bool?
@@ -242,6 +243,7 @@ package actor FrontDoor: LoopActor {
         if let error = reputation.take(stranger: passage.visit) { throw error }
     }
 
+    @inline(never)
     private func inspect(
         _ passage: inout Passage, _ request: APIRequest, _ merchant: MerchantMode?
     ) async throws(APIError) {

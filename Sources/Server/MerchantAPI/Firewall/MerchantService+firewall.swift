@@ -37,6 +37,7 @@ extension MerchantService {
     }
 
     /// The answer to a request that the API has rejected before it knew the caller.
+    @inline(never)
     func turnAway(_ exchange: inout Exchange, for rejection: APIError) async -> Answer {
         // A shop at a banned address has to learn that its token needs renewing.
         let isStale = ["api_key_expired", "invalid_token", "invalid_dpop_proof"].contains(

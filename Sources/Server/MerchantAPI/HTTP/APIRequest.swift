@@ -44,7 +44,8 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
 
     /// The first header of that lower-case name.
     package func header(_ name: String) -> String? {
-        headers.first { $0.name == name }?.value
+        headers.firstIndex { $0.name.utf8.count == name.utf8.count && $0.name == name }
+            .map { headers[$0].value }
     }
 
     /// The method, if it has the form of one: it is repeated in messages, and could be anything.
@@ -57,11 +58,7 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     /// a form too: Odoo sends every request so.
     package func parameters() throws(APIError) -> Parameters {
         guard method == "POST" || !body.isEmpty else { return try FormDecoder.decode(query.utf8) }
-        let type = header("content-type").map { type in
-            type.prefix { $0 != ";" }.lowercased().filter { $0 != " " && $0 != "\t" }
-        }
-        guard body.isEmpty || type == nil || type == "application/x-www-form-urlencoded"
-        else {
+        guard body.isEmpty || header("content-type").map(Self.namesForm) != false else {
             throw .invalid(
                 "Invalid request (check that your \(shownMethod) content type is "
                     + "application/x-www-form-urlencoded). This API takes form-encoded bodies, as "
@@ -83,6 +80,13 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
                 param: APIError.shown(entry.name))
         }
         return try Parameters(addressed.entries + sent.entries)
+    }
+
+    private static func namesForm(_ contentType: String) -> Bool {
+        let form = "application/x-www-form-urlencoded"
+        guard contentType != form else { return true }
+        return contentType.prefix { $0 != ";" }.lowercased().filter { $0 != " " && $0 != "\t" }
+            == form
     }
 
     public var description: String { "an API request of \(body.count) bytes" }

@@ -3,7 +3,9 @@ package import Primitives
 package import Requests
 
 /// One route of the API. Each feature folder lists its own, and `Features.swift` joins them.
-package struct APIRoute: Sendable {
+///
+/// A class, so that a request holds its route by one reference.
+package final class APIRoute: Sendable {
     /// Reads the parameters of a command: gets the address's id, empty without one.
     typealias Command =
         @Sendable (String, inout Parameters, ReadingContext) throws(APIError) -> CommandDraft
@@ -30,7 +32,7 @@ package struct APIRoute: Sendable {
     /// The address, with `:id` in the place of an id, and `:part` in that of a second one.
     package let address: String
     /// Differs from `address` where that is an older address of another route.
-    package private(set) var currentAddress: String
+    package let currentAddress: String
     /// The permission that a restricted key needs: to read for a GET, to write otherwise.
     package let key: APIResource
     /// The permission that a team member needs in the console.
@@ -42,27 +44,35 @@ package struct APIRoute: Sendable {
     /// may read it.
     package let mayCarryCard: Bool
     /// The object in the answer, for its permission and the expansion of its members.
-    private(set) var answer: ObjectSchema
-    private(set) var handler: Handler
-    private(set) var findID: Finder?
-    private(set) var testObject: TestObject?
-    private(set) var presenter: Presenter?
-    package private(set) var urgency: Urgency
+    let answer: ObjectSchema
+    let handler: Handler
+    let findID: Finder?
+    let testObject: TestObject?
+    let presenter: Presenter?
+    package let urgency: Urgency
     /// The name of the route in metrics and logs, without ids.
     package let template: String
     let segments: [String]
+    let fates: RouteFates
 
+    /// - Parameter current: the address and the urgency of the route that this one stands for.
     private init(
         _ method: String, _ address: String, _ answer: ObjectSchema, _ handler: Handler,
-        _ key: APIResource, _ team: TeamPermission, _ feature: ClusterFeature?, mayCarryCard: Bool
+        _ key: APIResource, _ team: TeamPermission, _ feature: ClusterFeature?, mayCarryCard: Bool,
+        current: (address: String, urgency: Urgency)? = nil, findID: Finder? = nil,
+        testObject: TestObject? = nil, presenter: Presenter? = nil
     ) {
         (self.method, self.address, self.answer, self.handler) = (method, address, answer, handler)
         (self.key, self.team, self.feature, self.mayCarryCard) = (key, team, feature, mayCarryCard)
+        (self.findID, self.testObject, self.presenter) = (findID, testObject, presenter)
         segments = address.dropFirst().split(separator: "/").map(String.init)
         template = "\(method) \(address)"
-        currentAddress = address
+        currentAddress = current?.address ?? address
+        fates = RouteFates.of("\(method) \(currentAddress)")
         let last = segments.last ?? ""
-        if case .browser = handler {
+        if let current {
+            urgency = current.urgency
+        } else if case .browser = handler {
             urgency = .payment
         } else if method == "GET" {
             // Collections have plural names.
@@ -75,69 +85,60 @@ package struct APIRoute: Sendable {
     static func command(
         _ method: String, _ address: String, _ answer: ObjectSchema, _ read: @escaping Command,
         key: APIResource, team: TeamPermission, feature: ClusterFeature?, mayCarryCard: Bool = false
-    ) -> Self {
-        Self(
+    ) -> APIRoute {
+        APIRoute(
             method, address, answer, .command(read), key, team, feature, mayCarryCard: mayCarryCard)
     }
 
     static func query(
         _ method: String, _ address: String, _ answer: ObjectSchema, _ query: @escaping Query,
         key: APIResource, team: TeamPermission, feature: ClusterFeature?
-    ) -> Self {
-        Self(method, address, answer, .query(query), key, team, feature, mayCarryCard: false)
+    ) -> APIRoute {
+        APIRoute(method, address, answer, .query(query), key, team, feature, mayCarryCard: false)
     }
 
     /// An older address of a current route, with that route's permissions, feature and parameters.
-    static func older(_ method: String, _ address: String, of currentAddress: String) -> Self {
+    static func older(_ method: String, _ address: String, of currentAddress: String) -> APIRoute {
         guard let same = current.first(where: { $0.template == "\(method) \(currentAddress)" })
         else { preconditionFailure("\(method) \(address) is the older address of no route") }
-        var route = Self(
+        return APIRoute(
             method, address, same.answer, same.handler, same.key, same.team, same.feature,
-            mayCarryCard: same.mayCarryCard)
-        (route.currentAddress, route.urgency) = (currentAddress, same.urgency)
-        route.presenter = same.presenter
-        return route
+            mayCarryCard: same.mayCarryCard, current: (currentAddress, same.urgency),
+            presenter: same.presenter)
     }
 
-    func findingID(by find: @escaping Finder) -> Self {
-        var route = self
-        route.findID = find
-        return route
-    }
+    func findingID(by find: @escaping Finder) -> APIRoute { with(findID: find) }
 
     /// For an older address whose answer is another object.
-    func answering(_ object: ObjectSchema, by read: @escaping Command) -> Self {
-        var route = self
-        (route.answer, route.handler) = (object, .command(read))
-        return route
+    func answering(_ object: ObjectSchema, by read: @escaping Command) -> APIRoute {
+        with(answer: object, handler: .command(read))
     }
 
     /// For an older address that lists other objects.
-    func answering(by query: @escaping Query) -> Self {
-        var route = self
-        route.handler = .query(query)
-        return route
-    }
+    func answering(by query: @escaping Query) -> APIRoute { with(handler: .query(query)) }
 
-    func presenting(by presenter: @escaping Presenter) -> Self {
-        var route = self
-        route.presenter = presenter
-        return route
-    }
+    func presenting(by presenter: @escaping Presenter) -> APIRoute { with(presenter: presenter) }
 
     /// For a query whose id may be a test token.
-    func makingTestObjects(by make: @escaping TestObject) -> Self {
-        var route = self
-        route.testObject = make
-        return route
+    func makingTestObjects(by make: @escaping TestObject) -> APIRoute { with(testObject: make) }
+
+    private func with(
+        answer: ObjectSchema? = nil, handler: Handler? = nil, findID: Finder? = nil,
+        testObject: TestObject? = nil, presenter: Presenter? = nil
+    ) -> APIRoute {
+        APIRoute(
+            method, address, answer ?? self.answer, handler ?? self.handler, key, team, feature,
+            mayCarryCard: mayCarryCard, current: (currentAddress, urgency),
+            findID: findID ?? self.findID, testObject: testObject ?? self.testObject,
+            presenter: presenter ?? self.presenter)
     }
 
     /// A document may show a card.
     static func upload(
         _ method: String, _ address: String, key: APIResource, team: TeamPermission,
         feature: ClusterFeature?
-    ) -> Self {
-        Self(method, address, .plain, .upload, key, team, feature, mayCarryCard: true)
+    ) -> APIRoute {
+        APIRoute(method, address, .plain, .upload, key, team, feature, mayCarryCard: true)
     }
 
     /// A route of publishable keys. Other keys and team members never reach it, so that their
@@ -145,8 +146,8 @@ package struct APIRoute: Sendable {
     static func browser(
         _ method: String, _ address: String, _ handler: @escaping Browser,
         mayCarryCard: Bool = false
-    ) -> Self {
-        Self(
+    ) -> APIRoute {
+        APIRoute(
             method, address, ObjectSchema([], members: ["payment_method": .plain]),
             .browser(handler), .account, .develop, .browserCalls, mayCarryCard: mayCarryCard)
     }

@@ -17,6 +17,9 @@ package struct Answer: Sendable {
     /// Of a command.
     package var outcome: Outcome?
 
+    /// Written once, as a flood gets it thousands of times a second.
+    static let shed = Answer(.overloaded)
+
     /// 200 with an object.
     package init(for viewer: Viewer, _ body: (inout JSONWriter) -> Void) {
         status = 200

@@ -24,6 +24,7 @@ indirect enum CommandDraft: Sendable {
     case answerDispute(PartID, DisputeAnswer)
 
     /// Its method, which has to be sealed before the command can go out if it is new.
+    @inline(never)
     var method: MethodDraft? {
         switch self {
         case .createPaymentMethod(let method), .object(.attachMethod(let method, _)),

@@ -36,12 +36,12 @@ package struct Exchange: Sendable {
 
     /// Adds the common headers.
     func response(_ answer: Answer) -> APIResponse {
-        var list: [(name: String, value: String)] = [
-            ("Content-Type", answer.contentType),
-            ("Cache-Control", "no-cache, no-store"),
-            ("Request-Id", id),
-            ("Stripe-Version", headers.version),
-        ]
+        var list: [(name: String, value: String)] = []
+        list.reserveCapacity(6)
+        list.append(("Content-Type", answer.contentType))
+        list.append(("Cache-Control", "no-cache, no-store"))
+        list.append(("Request-Id", id))
+        list.append(("Stripe-Version", headers.version))
         if let key = headers.idempotencyKey { list.append(("Idempotency-Key", key)) }
         if let original = answer.replayOf {
             list.append(("Idempotent-Replayed", "true"))

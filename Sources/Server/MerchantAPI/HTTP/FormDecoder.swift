@@ -19,44 +19,61 @@ package enum FormDecoder {
     /// The longest value that the API documents, 5,000 characters, taken as bytes.
     package static let valueByteCountMax = 5000
 
-    /// Decodes a body or a query.
+    private typealias Bytes = Slice<UnsafeBufferPointer<UInt8>>
+
+    /// Decodes a query, or an array. Any other collection is copied.
     package static func decode(_ bytes: some Collection<UInt8>) throws(APIError) -> Parameters {
+        try Array(bytes).withUnsafeBufferPointer { (bytes) throws(APIError) in try decode(bytes) }
+    }
+
+    /// Decodes a body where it lies.
+    package static func decode(_ bytes: UnsafeBufferPointer<UInt8>) throws(APIError) -> Parameters {
         guard bytes.count <= byteCountMax else {
             throw .invalid("The request has more than \(byteCountMax) bytes of parameters.")
         }
         var entries: [Parameters.Entry] = []
+        // A payment with a new card has about so many.
+        if !bytes.isEmpty { entries.reserveCapacity(12) }
         // The number of elements of `name[]` so far, by the name in front of the brackets.
         var appendedCounts: [[String]: Int] = [:]
-        for field in bytes.split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: true) {
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let field = rest.prefix { $0 != UInt8(ascii: "&") }
+            rest = rest.dropFirst(field.count + 1)
+            guard !field.isEmpty else { continue }
             guard entries.count < parameterCountMax else {
                 throw .invalid("The request has more than \(parameterCountMax) parameters.")
             }
-            let halves = field.split(
-                separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
-            let name = try text(halves[0], of: "name", byteCountMax: nameByteCountMax, param: nil)
+            let writtenName = field.prefix { $0 != UInt8(ascii: "=") }
+            var name = try text(writtenName, of: "name", byteCountMax: nameByteCountMax, param: nil)
             var path = try path(of: name)
             if path[path.count - 1].isEmpty {
                 path.removeLast()
                 let index = appendedCounts[path, default: 0]
                 appendedCounts[path] = index + 1
                 path.append(String(index))
+                name = Parameters.name(of: path)
             }
-            let written = halves.count == 2 ? halves[1] : field[field.endIndex...]
-            if CardDraft.secretNames.contains(Parameters.name(of: path)) {
-                entries.append(
-                    Parameters.Entry(
-                        path: path,
-                        secret: try secret(written, param: Parameters.name(of: path))))
-                continue
-            }
-            let value = try text(
-                written, of: "value",
-                byteCountMax: path[0] == "evidence"
-                    ? Dispute.evidenceTextByteCountMax : valueByteCountMax,
-                param: Parameters.name(of: path))
-            entries.append(Parameters.Entry(path: path, value: value))
+            entries.append(try entry(path, name, field.dropFirst(writtenName.count + 1)))
         }
         return try Parameters(entries)
+    }
+
+    private static func entry(
+        _ path: [String], _ name: String, _ written: Bytes
+    ) throws(APIError) -> Parameters.Entry {
+        if CardDraft.isSecret(name) {
+            return Parameters.Entry(
+                path: path, name: name, secret: try secret(written, param: name))
+        }
+        let countMax = path[0] == "evidence" ? Dispute.evidenceTextByteCountMax : valueByteCountMax
+        let value = try text(written, of: "value", byteCountMax: countMax, param: name)
+        return Parameters.Entry(path: path, name: name, value: value)
+    }
+
+    /// Whether a byte is ASCII, and stands for itself in a form and in a path.
+    static func isPlain(_ byte: UInt8) -> Bool {
+        byte &- 1 < 0x7F && byte != UInt8(ascii: "%") && byte != UInt8(ascii: "+")
     }
 
     /// Undoes percent and plus encoding. Nil when a percent sign is not followed by two
@@ -93,8 +110,11 @@ package enum FormDecoder {
     }
 
     private static func text(
-        _ bytes: some Collection<UInt8>, of part: String, byteCountMax: Int, param: String?
+        _ bytes: Bytes, of part: String, byteCountMax: Int, param: String?
     ) throws(APIError) -> String {
+        if bytes.count <= byteCountMax, bytes.allSatisfy(isPlain) {
+            return String(decoding: UnsafeBufferPointer(rebasing: bytes), as: UTF8.self)
+        }
         guard let decoded = percentDecoded(bytes, plusIsBlank: true) else {
             throw .invalid(
                 "A parameter's \(part) has a % that two hexadecimal digits do not follow.",
@@ -104,6 +124,9 @@ package enum FormDecoder {
             throw .invalid(
                 "A parameter's \(part) has more than \(byteCountMax) bytes.", param: param)
         }
+        if decoded.allSatisfy({ $0 &- 1 < 0x7F }) {
+            return String(decoding: decoded, as: UTF8.self)
+        }
         guard !decoded.contains(0), let text = String(validating: decoded, as: UTF8.self) else {
             throw .invalid("A parameter's \(part) is not valid UTF-8 text.", param: param)
         }
@@ -112,9 +135,7 @@ package enum FormDecoder {
 
     /// The value of a parameter that never becomes a string. Its reader rejects other characters
     /// than digits.
-    private static func secret(
-        _ bytes: some Collection<UInt8>, param: String
-    ) throws(APIError) -> SensitiveBytes {
+    private static func secret(_ bytes: Bytes, param: String) throws(APIError) -> SensitiveBytes {
         guard var decoded = percentDecoded(bytes, plusIsBlank: true) else {
             throw .invalid(
                 "A parameter's value has a % that two hexadecimal digits do not follow.",
@@ -137,27 +158,30 @@ package enum FormDecoder {
             .invalid(
                 "A parameter's name is malformed. Nested parameters are written as `a[b]=value`.")
         }
-        let bytes = name.utf8
         let open = UInt8(ascii: "[")
         let close = UInt8(ascii: "]")
-        guard let baseEnd = bytes.firstIndex(where: { $0 == open || $0 == close }) else {
+        guard name.utf8.contains(where: { $0 == open || $0 == close }) else {
             guard !name.isEmpty else { throw malformed }
             return [name]
         }
-        guard baseEnd > bytes.startIndex else { throw malformed }
-        var path = [String(name[..<baseEnd])]
-        var position = baseEnd
+        let bytes = Array(name.utf8)
+        let base = bytes.prefix { $0 != open && $0 != close }
+        guard !base.isEmpty else { throw malformed }
+        var path: [String] = []
+        path.reserveCapacity(3)
+        path.append(String(decoding: base, as: UTF8.self))
+        var position = base.endIndex
         while position < bytes.endIndex {
-            let start = bytes.index(after: position)
+            let start = position + 1
             guard bytes[position] == open,
                 let end = bytes[start...].firstIndex(where: { $0 == open || $0 == close }),
                 bytes[end] == close
             else { throw malformed }
-            path.append(String(name[start..<end]))
+            path.append(String(decoding: bytes[start..<end], as: UTF8.self))
             guard path.count <= depthMax else {
                 throw .invalid("A parameter's name is nested more than \(depthMax) levels deep.")
             }
-            position = bytes.index(after: end)
+            position = end + 1
             guard start < end || position == bytes.endIndex else {
                 throw .invalid("`[]` is only understood at the end of a name; use indexes.")
             }

@@ -11,29 +11,8 @@ extension MerchantService {
         _ expansion: Expansion, _ exchange: Exchange, _ browser: BrowserDetails? = nil
     ) async throws(APIError) -> Answer {
         var draft = given
-        // A request that waited too long is not begun: its caller may have gone.
-        guard loop.now < exchange.deadline else { throw .unavailable }
-        guard draft.isOfFirstVersions || gateway.clusterVersion.supports(.records) else {
-            throw .beingUpdated
-        }
-        let limit =
-            draft.attemptsCharge
-            ? callerLimits.exceededDeclines(
-                of: subject.caller, from: exchange.request.remoteAddress, at: loop.now) : nil
-        if limit != nil {
-            reputation?.noteCardTesting(by: subject.caller, from: exchange.request.remoteAddress)
-        }
-        // A retry still gets the answer that its key has.
-        if let limit,
-            exchange.headers.idempotencyKey == nil || !gateway.clusterVersion.supports(.accounts)
-        {
-            throw .tooManyDeclines(limit)
-        }
-        try EndpointGuard(subject.caller, in: gateway.clusterVersion).check(draft)
-        try await draft.checkEndpointAddress(by: webhooks)
-        let reader = MerchantReader(
-            service: self, caller: subject.caller, deadline: exchange.deadline)
-        try await reader.complete(&draft)
+        let limit = try exceededDeclines(of: draft, by: subject.caller, exchange)
+        if !draft.isReadyToSend { try await complete(&draft, by: subject.caller, exchange) }
         let (sealed, fingerprint) = try await newMethod(of: draft, for: subject.caller)
         guard loop.now < exchange.deadline else { throw .unavailable }
         let claim: IdempotencyClaim
@@ -44,73 +23,149 @@ extension MerchantService {
         } else {
             claim = .minted(from: random)
         }
+        let reply = await gateway.perform(
+            request(
+                draft, sealed, claim, browser, isReplayOnly: limit != nil, subject.caller, exchange)
+        )
+        let (outcome, replayOf) = try outcome(of: reply, limit: limit, subject.caller, exchange)
+        var viewer = subject.caller.viewer
+        if let replayOf { viewer.version = viewer.version.replaying(replayOf) }
+        var answer =
+            expansion.isEmpty && !outcome.isRecord
+            ? draft.answer(outcome, expansion, for: viewer)
+            : try await present(
+                outcome, of: draft, expansion, for: viewer, subject.caller, exchange)
+        (answer.replayOf, answer.outcome) = (replayOf, outcome)
+        if answer.status == 402, replayOf == nil {
+            countDecline(outcome, of: draft, by: subject.caller, exchange)
+        }
+        return answer
+    }
+
+    /// Refuses a command that cannot be begun. Returns the limit of a caller who may try no more
+    /// cards, and so only gets a stored answer.
+    @inline(never)
+    private func exceededDeclines(
+        of draft: CommandDraft, by caller: Caller, _ exchange: Exchange
+    ) throws(APIError) -> Int? {
+        // A request that waited too long is not begun: its caller may have gone.
+        let now = loop.now
+        guard now < exchange.deadline else { throw .unavailable }
+        guard draft.isOfFirstVersions || gateway.clusterVersion.supports(.records) else {
+            throw .beingUpdated
+        }
+        let address = exchange.request.remoteAddress
+        guard draft.attemptsCharge,
+            let limit = callerLimits.exceededDeclines(of: caller, from: address, at: now)
+        else { return nil }
+        reputation?.noteCardTesting(by: caller, from: address)
+        // A retry still gets the answer that its key has.
+        guard exchange.headers.idempotencyKey != nil, gateway.clusterVersion.supports(.accounts)
+        else { throw .tooManyDeclines(limit) }
+        return limit
+    }
+
+    /// The checks and additions that need reads.
+    @inline(never)
+    private func complete(
+        _ draft: inout CommandDraft, by caller: Caller, _ exchange: Exchange
+    ) async throws(APIError) {
+        try EndpointGuard(caller, in: gateway.clusterVersion).check(draft)
+        try await draft.checkEndpointAddress(by: webhooks)
+        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
+        try await reader.complete(&draft)
+    }
+
+    @inline(never)
+    private func request(
+        _ draft: CommandDraft, _ sealed: NewPaymentMethod?, _ claim: IdempotencyClaim,
+        _ browser: BrowserDetails?, isReplayOnly: Bool, _ caller: Caller, _ exchange: Exchange
+    ) -> MerchantRequest {
+        let version = gateway.clusterVersion
         var request = MerchantRequest(
-            merchant: subject.caller.merchant, isLive: subject.caller.isLive,
-            requestID: exchange.id, claim: claim,
-            command: draft.command(sealed, in: gateway.clusterVersion),
-            deadline: exchange.deadline,
-            keyDigest: subject.caller.asker(in: gateway.clusterVersion).keyDigest,
-            isReplayOnly: limit != nil, fault: exchange.fault)
+            merchant: caller.merchant, isLive: caller.isLive, requestID: exchange.id, claim: claim,
+            command: draft.command(sealed, in: version), deadline: exchange.deadline,
+            keyDigest: caller.asker(in: version).keyDigest, isReplayOnly: isReplayOnly,
+            fault: exchange.fault)
         request.timeline = exchange.timeline
         request.browser = draft.accompanyingUpdate.map { .update($0) } ?? browser
-        if case .object(.command) = draft {
-            request.record(subject.caller.maker, in: gateway.clusterVersion)
-        }
-        switch await gateway.perform(request) {
+        if case .object(.command) = draft { request.record(caller.maker, in: version) }
+        return request
+    }
+
+    @inline(never)
+    private func outcome(
+        of reply: CommandReply, limit: Int?, _ caller: Caller, _ exchange: Exchange
+    ) throws(APIError) -> (Outcome, replayOf: String?) {
+        switch reply {
         case .failure(.nothingStored):
             throw .tooManyDeclines(limit ?? 0)
         case .failure(let failure):
-            throw error(failure, of: subject.caller, key: exchange.headers.idempotencyKey)
+            throw error(failure, of: caller, key: exchange.headers.idempotencyKey)
         case .outcome(.refused(.noLinkAvailable, nil), nil):
-            throw .noLink(isLive: subject.caller.isLive)
+            throw .noLink(isLive: caller.isLive)
         case .outcome(.refused(.noLinkAvailable, .some), nil):
             throw .cardLinkUnavailable
         case .outcome(let outcome, let replayOf):
             exchange.timeline?.payment = outcome.subject?.description
-            var viewer = reader.viewer
-            if let replayOf { viewer.version = viewer.version.replaying(replayOf) }
-            var presented: Answer?
-            var expansion = try await reader.bringReferences(
-                of: outcome.shownPayment.map { [$0] } ?? [], to: expansion)
-            if case .record(let record) = outcome {
-                presented = try await exchange.match?.route.presenter?(record, draft, reader)
-                expansion = try await reader.bringReferences(of: [record], to: expansion)
-            }
-            if case .record(.price(let price)) = outcome, PlanRoutes.has(exchange.match?.route) {
-                presented = Answer(for: viewer) { price.writePlan(to: &$0, expansion) }
-            }
-            if case .record(.invoice(let invoice)) = outcome {
-                presented = InvoiceRoutes.changedLine(
-                    of: invoice, at: exchange.match, expansion, for: viewer)
-            }
-            var answer = presented ?? draft.answer(outcome, expansion, for: viewer)
-            answer.replayOf = replayOf
-            answer.outcome = outcome
-            if draft.attemptsCharge, answer.status == 402, replayOf == nil {
-                if outcome.isCardTesting {
-                    reputation?.noteCardTesting(
-                        by: subject.caller, from: exchange.request.remoteAddress)
-                }
-                callerLimits.addDecline(
-                    of: subject.caller, from: exchange.request.remoteAddress, at: loop.now)
-            }
-            return answer
+            return (outcome, replayOf)
         }
+    }
+
+    /// Renders an outcome that may need further objects.
+    @inline(never)
+    private func present(
+        _ outcome: Outcome, of draft: CommandDraft, _ asked: Expansion, for viewer: Viewer,
+        _ caller: Caller, _ exchange: Exchange
+    ) async throws(APIError) -> Answer {
+        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
+        var presented: Answer?
+        var expansion = try await reader.bringReferences(
+            of: outcome.shownPayment.map { [$0] } ?? [], to: asked)
+        if case .record(let record) = outcome {
+            presented = try await exchange.match?.route.presenter?(record, draft, reader)
+            expansion = try await reader.bringReferences(of: [record], to: expansion)
+        }
+        if case .record(.price(let price)) = outcome, PlanRoutes.has(exchange.match?.route) {
+            presented = Answer(for: viewer) { price.writePlan(to: &$0, expansion) }
+        }
+        if case .record(.invoice(let invoice)) = outcome {
+            presented = InvoiceRoutes.changedLine(
+                of: invoice, at: exchange.match, expansion, for: viewer)
+        }
+        return presented ?? draft.answer(outcome, expansion, for: viewer)
+    }
+
+    @inline(never)
+    private func countDecline(
+        _ outcome: Outcome, of draft: CommandDraft, by caller: Caller, _ exchange: Exchange
+    ) {
+        guard draft.attemptsCharge else { return }
+        let address = exchange.request.remoteAddress
+        if outcome.isCardTesting { reputation?.noteCardTesting(by: caller, from: address) }
+        callerLimits.addDecline(of: caller, from: address, at: loop.now)
     }
 
     /// With the fingerprint of its number, which a tax id has only here.
     private func newMethod(
         of draft: CommandDraft, for caller: Caller
     ) async throws(APIError) -> (NewPaymentMethod?, fingerprint: String?) {
-        switch draft.method {
-        case nil, .stored: return (nil, nil)
+        guard let method = draft.method else { return (nil, nil) }
+        guard case .card(let card) = method else { return try cardless(method, for: caller) }
+        let sealed = try await seal(card, for: caller)
+        return (sealed, sealed?.instrument.fingerprint)
+    }
+
+    @inline(never)
+    private func cardless(
+        _ method: MethodDraft, for caller: Caller
+    ) throws(APIError) -> (NewPaymentMethod?, fingerprint: String?) {
+        switch method {
+        case .stored, .card: return (nil, nil)
         case .processorPage(let billing, let metadata):
             return (
                 .processorPage(newMethodID(for: caller), billing: billing, metadata: metadata), nil
             )
-        case .card(let card):
-            let sealed = try await seal(card, for: caller)
-            return (sealed, sealed?.instrument.fingerprint)
         case .regional(let regional):
             let (sealed, fingerprint) = try tokenize(regional, for: caller)
             return (sealed, fingerprint)
@@ -155,7 +210,7 @@ extension MerchantService {
     ) async throws(APIError) -> NewPaymentMethod? {
         guard let draft else { return nil }
         let id = draft.method ?? newMethodID(for: caller)
-        var token: TokenizedCard
+        let token: TokenizedCard
         do {
             token = try await tokenizer.tokenize(
                 number: draft.number, expiry: draft.expiry, as: id, of: caller.merchant,
@@ -166,7 +221,15 @@ extension MerchantService {
             case .refused: throw .cardNumbersOff(param: nil)
             }
         }
-        if !caller.isLive {
+        return method(id, of: draft, token, isLive: caller.isLive)
+    }
+
+    @inline(never)
+    private func method(
+        _ id: PaymentMethodID, of draft: CardDraft, _ sealed: TokenizedCard, isLive: Bool
+    ) -> NewPaymentMethod {
+        var token = sealed
+        if !isLive {
             let documented = TestCards.range(of: draft.number)
             token.funding = documented.funding
             if gateway.clusterVersion.supports(.cardRanges) {
@@ -186,6 +249,8 @@ extension MerchantService {
 }
 
 extension Outcome {
+    fileprivate var isRecord: Bool { if case .record = self { true } else { false } }
+
     fileprivate var isCardTesting: Bool {
         guard case .declined(let payment, _) = self else { return false }
         return payment.attempts.last?.risk?.findings.contains(.cardTesting) == true
@@ -285,6 +350,7 @@ extension CommandDraft {
 
     /// Renders the outcome from the outcome itself, the command and the expansion, all three of
     /// which are the same for a retry. A replay is for the viewer who asks, not for the first one.
+    @inline(never)
     func answer(_ outcome: Outcome, _ expansion: Expansion, for viewer: Viewer) -> Answer {
         switch outcome {
         case .payment(let payment):

@@ -13,11 +13,10 @@ extension MerchantService {
 
     /// Notes the fault that the request orders; throws the answer of one that is not done.
     func readFault(_ exchange: inout Exchange, _ caller: Caller) throws(APIError) {
-        let request = exchange.request
-        let ofRequest = request.header(Self.header.lowercased())
+        let ofRequest = exchange.request.header("sunny-fault")
         guard
             let name = ofRequest
-                ?? Authentication.fault(authorization: request.header("authorization"))
+                ?? Authentication.fault(authorization: exchange.request.header("authorization"))
         else { return }
         guard !caller.isLive else {
             throw .invalid("\(Self.header) works in test mode only. Nothing was done.")
@@ -32,7 +31,7 @@ extension MerchantService {
                     + names
             )
         }
-        guard ofRequest != nil || request.method == "POST" else { return }
+        guard ofRequest != nil || exchange.request.method == "POST" else { return }
         guard gateway.clusterVersion.supports(.chaosFlag) else { throw .beingUpdated }
         if let key = exchange.headers.idempotencyKey {
             if faultedKeys.count >= Self.faultedKeyCountMax { faultedKeys = [] }
@@ -43,6 +42,7 @@ extension MerchantService {
     }
 
     /// The answer as the merchant's program gets it.
+    @inline(never)
     func applyingFault(_ fault: OrderedFault, to response: APIResponse) async -> APIResponse {
         switch fault {
         // The SDKs give up after 80 s.

@@ -9,6 +9,10 @@ package import Telemetry
 ///
 /// Lives on the node's loop like the shards that it calls. It keeps nothing between requests but
 /// its directory, its caches, its counters and merchants' request logs.
+///
+/// The frame of an `async` function is allocated and wiped for each call, with room for the values
+/// of all its branches. So the steps of a payment that do not wait, and the rare ones that do, are
+/// functions that are never inlined.
 public actor MerchantService {
     package nonisolated let loop: any NodeLoop
     package nonisolated let gateway: any MerchantGateway
@@ -126,22 +130,24 @@ public actor MerchantService {
         // A team member's request has passed the firewall on its way to the console.
         if request.member == nil { exchange.passage = firewall?.begin(request) }
         defer { if let passage = exchange.passage { firewall?.end(passage, request) } }
-        if let page = Page(request) {
-            return (await showChecked(page, &exchange).compressible(as: page), nil)
-        }
+        if Page.mayBeAt(request.path), let page = await page(&exchange) { return (page, nil) }
         if tracer != nil { exchange.timeline = Timeline(from: request.receivedAt) }
         let answer = await admit(&exchange, in: version)
-        if let mark = exchange.keyMark, answer.status != 429 { begunKeys.add(mark) }
-        record(&exchange, status: answer.status)
-        log(exchange, answer)
+        record(&exchange, answer)
         if let fault = exchange.fault, answer.replayOf == nil {
             return (await applyingFault(fault, to: exchange.response(answer)), answer)
         }
         return (exchange.response(answer, flags: gateway), answer)
     }
 
+    @inline(never)
+    private func page(_ exchange: inout Exchange) async -> APIResponse? {
+        guard let page = Page(exchange.request) else { return nil }
+        return await showChecked(page, &exchange).compressible(as: page)
+    }
+
     private func admit(_ exchange: inout Exchange, in version: APIVersion?) async -> Answer {
-        guard requestsInFlight < limits.requestsInFlightMax else { return Answer(.overloaded) }
+        guard requestsInFlight < limits.requestsInFlightMax else { return .shed }
         requestsInFlight += 1
         defer { requestsInFlight -= 1 }
         var answer: Answer
@@ -163,8 +169,12 @@ public actor MerchantService {
         }
     }
 
-    /// Ends a request in the metrics and in its trace.
-    private func record(_ exchange: inout Exchange, status: Int) {
+    /// Ends a request in the begun keys, its merchant's log, the metrics and its trace.
+    @inline(never)
+    private func record(_ exchange: inout Exchange, _ answer: Answer) {
+        let status = answer.status
+        if let mark = exchange.keyMark, status != 429 { begunKeys.add(mark) }
+        log(exchange, answer)
         let (route, now) = (
             exchange.match?.route.template ?? APIRoute.unrecognizedTemplate, loop.now
         )
@@ -196,27 +206,18 @@ public actor MerchantService {
     private func serve(
         _ exchange: inout Exchange, in version: APIVersion?
     ) async throws(APIError) -> Answer {
-        let request = exchange.request
-        try exchange.headers.read(request)
-        let segments = try RequestPath.segments(request.path)
+        try exchange.headers.read(exchange.request)
+        let segments = try RequestPath.segments(exchange.request.path)
         // Known before the authentication, so that rejections are counted by route too.
-        exchange.match = RouteMatch(method: request.method, segments: segments)
-        var caller = try await caller(of: request)
+        exchange.match = RouteMatch(method: exchange.request.method, segments: segments)
+        var caller = try await caller(of: exchange.request)
         caller.version = version
-        if caller.access == .publishable {
-            exchange.match = try RouteMatch(request, among: BrowserRoutes.all)
-        }
-        exchange.merchant = caller.merchant
-        // The console's own reading would drown the shop's requests.
-        if request.member == nil || request.method != "GET" {
-            exchange.logged = (caller.isLive, caller.shownKey)
-        }
-        exchange.timeline?.addWait(
-            "receive and authenticate", from: request.receivedAt, to: loop.now)
+        try note(caller, in: &exchange)
         try await passFirewall(&exchange, of: caller)
-        guard var match = exchange.match else { throw RequestPath.unrecognized(request) }
+        guard var match = exchange.match else { throw RequestPath.unrecognized(exchange.request) }
         for check in checks.ofRoutes { try check.run(self, caller, match.route, &exchange) }
-        try await awaitTurn(of: &exchange, match.route.urgency, caller)
+        let owner = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
+        guard await awaitTurn(of: &exchange, match.route.urgency, owner) else { return .shed }
         if !caller.isKeyOfAccount { try await confirmOpen(caller, by: exchange.deadline) }
         if let proof = caller.proof {
             try await spend(proof, at: caller.merchant, by: exchange.deadline)
@@ -224,7 +225,7 @@ public actor MerchantService {
         if let account = exchange.headers.foreignAccount(in: gateway.clusterVersion) {
             try await confirm(account, isOf: caller, by: exchange.deadline)
         }
-        exchange.admitted = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
+        exchange.admitted = owner
 
         var parameters = try screenedParameters(of: exchange, for: match.route)
         let ids = IncomingIDs(match, parameters, of: caller.merchant)
@@ -234,52 +235,93 @@ public actor MerchantService {
             return passed
         }
         let subject = RequestFingerprint.Subject(
-            caller: caller, method: request.method, segments: segments)
+            caller: caller, method: exchange.request.method, segments: segments)
         switch match.route.handler {
         case .upload: return try await upload(exchange, subject)
-        case .query(let answer):
-            var call = try await call(match, parameters, by: caller, exchange)
-            // The console's reading makes nothing, as its audit log would not have it.
-            guard request.member == nil,
-                let draft = try match.route.testObject?(call.id, context(of: exchange, by: caller))
-            else {
-                call.reader.keyCheck = MerchantReader.KeyCheck()
-                let given = try await answer(&call)
-                try await call.reader.confirmKey()
-                return given
-            }
-            try caller.requirePermission(for: match.route, writing: true)
-            try call.parameters.finish()
-            // The key of a GET has no meaning, and may be that of a later POST.
-            var unkeyed = exchange
-            unkeyed.headers.idempotencyKey = nil
-            return try await send(draft, subject, call.parameters, call.expansion, unkeyed)
-        case .command(let read):
-            var call = try await call(match, parameters, by: caller, exchange)
-            let draft = try read(call.id, &call.parameters, context(of: exchange, by: caller))
-            call.parameters.wipeSecrets()
-            return try await send(draft, subject, call.parameters, call.expansion, exchange)
+        case .query(let handler):
+            return try await answer(query: handler, match, &parameters, subject, exchange)
         case .browser(let handler):
-            let read = try await call(match, parameters, by: caller, exchange)
-            var call = BrowserCall(
-                id: read.id, parameters: read.parameters, expansion: read.expansion,
-                reader: read.reader, context: context(of: exchange, by: caller), subject: subject,
-                exchange: exchange)
-            return try await answer(&call, by: handler)
+            return try await answer(browser: handler, match, &parameters, subject, exchange)
+        case .command(let read):
+            var expansion = try Self.expansion(of: match.route, &parameters, for: caller)
+            if match.route.findID != nil || !expansion.isEmpty {
+                let call = try await call(match, parameters, expansion, by: caller, exchange)
+                (match.id, expansion) = (call.id, call.expansion)
+            }
+            let draft = try read(match.id, &parameters, context(of: exchange, by: caller))
+            parameters.wipeSecrets()
+            return try await send(draft, subject, parameters, expansion, exchange)
         }
     }
 
-    /// Comes before the form is read, so that a refusal costs little. The console has a bound of
-    /// its own, and has written its request to the audit log by now.
+    @inline(never)
+    private func note(_ caller: Caller, in exchange: inout Exchange) throws(APIError) {
+        if caller.access == .publishable {
+            exchange.match = try RouteMatch(exchange.request, among: BrowserRoutes.all)
+        }
+        exchange.merchant = caller.merchant
+        // The console's own reading would drown the shop's requests.
+        if exchange.request.member == nil || exchange.request.method != "GET" {
+            exchange.logged = (caller.isLive, caller.shownKey)
+        }
+        exchange.timeline?.addWait(
+            "receive and authenticate", from: exchange.request.receivedAt, to: loop.now)
+    }
+
+    @inline(never)
+    private func answer(
+        query handler: APIRoute.Query, _ match: RouteMatch, _ parameters: inout Parameters,
+        _ subject: RequestFingerprint.Subject, _ exchange: Exchange
+    ) async throws(APIError) -> Answer {
+        let caller = subject.caller
+        let expansion = try Self.expansion(of: match.route, &parameters, for: caller)
+        var call = try await call(match, parameters, expansion, by: caller, exchange)
+        // The console's reading makes nothing, as its audit log would not have it.
+        guard exchange.request.member == nil,
+            let draft = try match.route.testObject?(call.id, context(of: exchange, by: caller))
+        else {
+            call.reader.keyCheck = MerchantReader.KeyCheck()
+            let given = try await handler(&call)
+            try await call.reader.confirmKey()
+            return given
+        }
+        try caller.requirePermission(for: match.route, writing: true)
+        try call.parameters.finish()
+        // The key of a GET has no meaning, and may be that of a later POST.
+        var unkeyed = exchange
+        unkeyed.headers.idempotencyKey = nil
+        return try await send(draft, subject, call.parameters, call.expansion, unkeyed)
+    }
+
+    @inline(never)
+    private func answer(
+        browser handler: APIRoute.Browser, _ match: RouteMatch, _ parameters: inout Parameters,
+        _ subject: RequestFingerprint.Subject, _ exchange: Exchange
+    ) async throws(APIError) -> Answer {
+        let caller = subject.caller
+        let expansion = try Self.expansion(of: match.route, &parameters, for: caller)
+        let read = try await call(match, parameters, expansion, by: caller, exchange)
+        var call = BrowserCall(
+            id: read.id, parameters: read.parameters, expansion: read.expansion,
+            reader: read.reader, context: context(of: exchange, by: caller), subject: subject,
+            exchange: exchange)
+        return try await answer(&call, by: handler)
+    }
+
+    /// False for a request that is shed. Comes before the form is read, so that a refusal costs
+    /// little. The console has a bound of its own, and has written its request to the audit log by
+    /// now.
     private func awaitTurn(
-        of exchange: inout Exchange, _ urgency: Urgency, _ caller: Caller
-    ) async throws(APIError) {
-        guard let gate = gateway.admission, exchange.request.member == nil else { return }
-        let mark = exchange.headers.idempotencyKey.map { BegunKeys.mark(of: $0, caller.merchant) }
-        let isRetry = mark.map { begunKeys.contains($0) } ?? false
-        let owner = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
-        guard await gate.admit(owner, isRetry ? .completion : urgency) else { throw .overloaded }
+        of exchange: inout Exchange, _ urgency: Urgency, _ owner: MerchantMode
+    ) async -> Bool {
+        guard let gate = gateway.admission, exchange.request.member == nil else { return true }
+        let mark = exchange.headers.idempotencyKey.map { BegunKeys.mark(of: $0, owner.merchant) }
+        if !gate.admitsAtOnce(owner, urgency) {
+            let isRetry = mark.map { begunKeys.contains($0) } ?? false
+            guard await gate.admit(owner, isRetry ? .completion : urgency) else { return false }
+        }
         exchange.keyMark = mark
+        return true
     }
 
     private func context(of exchange: Exchange, by caller: Caller) -> ReadingContext {
@@ -291,6 +333,7 @@ public actor MerchantService {
     }
 
     /// Decodes the form. An upload reads its own.
+    @inline(never)
     private func screenedParameters(
         of exchange: Exchange, for route: APIRoute
     ) throws(APIError) -> Parameters {
@@ -302,16 +345,24 @@ public actor MerchantService {
     }
 
     /// Checks the parameters' fates, and reads the expansions that they ask for.
-    private func call(
-        _ match: RouteMatch, _ screened: Parameters, by caller: Caller, _ exchange: Exchange
-    ) async throws(APIError) -> APICall {
-        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
-        var parameters = screened
-        parameters.fates = RouteFates.of("\(match.route.method) \(match.route.currentAddress)")
+    @inline(never)
+    private static func expansion(
+        of route: APIRoute, _ parameters: inout Parameters, for caller: Caller
+    ) throws(APIError) -> Expansion {
+        parameters.fates = route.fates
         // A browser's routes read some parameters that those of a secret key refuse.
         if caller.access != .publishable { try parameters.checkFates() }
-        var expansion = try Expansion.read(
-            &parameters, root: match.route.answer, for: caller.viewer)
+        return try Expansion.read(&parameters, root: route.answer, for: caller.viewer)
+    }
+
+    /// Fetches the account if it is expanded, and finds the id of an older address.
+    @inline(never)
+    private func call(
+        _ match: RouteMatch, _ parameters: Parameters, _ asked: Expansion, by caller: Caller,
+        _ exchange: Exchange
+    ) async throws(APIError) -> APICall {
+        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
+        var expansion = asked
         if expansion.reaches("account") {
             expansion.objects.account = try await reader.shownAccount()
         }

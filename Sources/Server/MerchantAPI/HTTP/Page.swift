@@ -29,10 +29,13 @@ enum Page {
     /// An event from Stripe for a moving merchant.
     case relay(RelayAddress?)
 
+    /// False for the addresses of the API.
+    static func mayBeAt(_ path: String) -> Bool { !path.utf8.starts(with: "/v1/".utf8) }
+
     /// Nil for the address of another thing.
     init?(_ request: APIRequest) {
         let path = request.path
-        guard !path.utf8.starts(with: "/v1/".utf8) else { return nil }
+        guard Self.mayBeAt(path) else { return nil }
         if let endpoint = OAuthEndpoint(rawValue: path) {
             self = .oauth(endpoint)
             return

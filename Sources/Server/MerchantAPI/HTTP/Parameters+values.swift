@@ -9,7 +9,7 @@ extension Parameters {
     ) throws(APIError) -> String? {
         guard let value = try take(name) else { return nil }
         guard !value.isEmpty else { throw .empty(name) }
-        guard value.unicodeScalars.count <= characterCountMax else {
+        guard value.hasScalars(atMost: characterCountMax) else {
             throw .invalid(
                 "Invalid string: \(name) must be at most \(characterCountMax) characters",
                 param: name)
@@ -21,7 +21,7 @@ extension Parameters {
     package mutating func clearableText(
         _ name: String, characterCountMax: Int = 5000
     ) throws(APIError) -> String? {
-        if let value = try take(name), value.isEmpty { return nil }
+        guard try take(name)?.isEmpty == false else { return nil }
         return try text(name, characterCountMax: characterCountMax)
     }
 
@@ -61,9 +61,10 @@ extension Parameters {
 
     /// One of some words, with its value.
     package mutating func choice<Value>(
-        _ name: String, of choices: [(word: String, value: Value)]
+        _ name: String, of choices: @autoclosure () -> [(word: String, value: Value)]
     ) throws(APIError) -> Value? {
         guard let word = try text(name) else { return nil }
+        let choices = choices()
         guard let choice = choices.first(where: { $0.word == word }) else {
             let words = choices.map(\.word)
             let list =
@@ -110,16 +111,16 @@ extension Parameters {
     mutating func metadataEntries(_ name: String) throws(APIError) -> Metadata {
         var entries: Metadata = []
         for (key, value) in try takeMembers(of: name) {
-            let place = APIError.shown("\(name)[\(key)]")
-            guard key.unicodeScalars.count <= 40 else {
+            guard key.hasScalars(atMost: 40) else {
                 throw .invalid(
                     "Metadata keys can have up to 40 characters, but you passed in a key that is "
                         + "\(key.unicodeScalars.count) characters.", param: name)
             }
-            guard value.unicodeScalars.count <= 500 else {
+            guard value.hasScalars(atMost: 500) else {
                 throw .invalid(
                     "Metadata values can have up to 500 characters, but you passed in a value that "
-                        + "is \(value.unicodeScalars.count) characters.", param: place)
+                        + "is \(value.unicodeScalars.count) characters.",
+                    param: APIError.shown("\(name)[\(key)]"))
             }
             entries.append(MetadataEntry(key: key, value: value))
         }
@@ -182,6 +183,10 @@ extension APIError {
 }
 
 extension String {
+    fileprivate func hasScalars(atMost count: Int) -> Bool {
+        utf8.count <= count || unicodeScalars.count <= count
+    }
+
     /// Whether an e-mail address ends in a domain that mail can reach: `example.com`, and neither
     /// `example`, `example.c` nor `example..com`.
     var hasDomainEnding: Bool {

@@ -15,18 +15,16 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
         /// The value of a parameter that holds card data, and never becomes text.
         package let secret: SensitiveBytes?
 
+        init(path: [String], name: String, value: String = "", secret: SensitiveBytes? = nil) {
+            (self.path, self.name, self.value, self.secret) = (path, name, value, secret)
+        }
+
         package init(path: [String], value: String) {
-            self.path = path
-            name = Parameters.name(of: path)
-            self.value = value
-            secret = nil
+            self.init(path: path, name: Parameters.name(of: path), value: value)
         }
 
         package init(path: [String], secret: SensitiveBytes) {
-            self.path = path
-            name = Parameters.name(of: path)
-            value = ""
-            self.secret = secret
+            self.init(path: path, name: Parameters.name(of: path), secret: secret)
         }
 
         /// Whether the parameter is of a card, its expiry included.
@@ -41,7 +39,8 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
 
     /// Sorted by path.
     package private(set) var entries: [Entry]
-    private let places: [String: Int]
+    /// Of the entries and of their groups. A route asks for some fifty names, and gets a few.
+    private var names = NameFilter()
     private var isRead: [Bool]
     /// Of the parameters that the route does not read.
     var fates = RouteFates()
@@ -49,27 +48,31 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     /// No parameters.
     package init() {
         entries = []
-        places = [:]
         isRead = []
     }
 
     /// Sorts, and refuses a name that comes twice or that is both a value and a group.
-    package init(_ unsorted: [Entry]) throws(APIError) {
-        entries = unsorted.sorted { $0.path.lexicographicallyPrecedes($1.path) }
-        for (entry, next) in zip(entries, entries.dropFirst()) {
+    package init(_ unsorted: consuming [Entry]) throws(APIError) {
+        entries = unsorted
+        entries.sort { $0.path.lexicographicallyPrecedes($1.path) }
+        isRead = [Bool](repeating: false, count: entries.count)
+        for place in entries.indices {
+            let path = entries[place].path
             // Everything below a path sorts right behind it.
-            guard !next.path.starts(with: entry.path) else {
-                let name = APIError.shown(entry.name)
+            if place + 1 < entries.count, entries[place + 1].path.starts(with: path) {
+                let name = APIError.shown(entries[place].name)
                 let reason =
-                    entry.path == next.path
+                    path == entries[place + 1].path
                     ? "given more than once" : "given both as a value and as a group"
                 throw .invalid("The parameter \(name) is \(reason).", param: name)
             }
+            // Each further segment makes the name longer by itself and two brackets.
+            var byteCount = -2
+            for segment in path {
+                byteCount += segment.utf8.count + 2
+                names.insert(byteCount: byteCount, first: entries[place].name.utf8.first ?? 0)
+            }
         }
-        var places: [String: Int] = [:]
-        for (place, entry) in entries.enumerated() { places[entry.name] = place }
-        self.places = places
-        isRead = [Bool](repeating: false, count: entries.count)
     }
 
     package static func name(of path: [String]) -> String {
@@ -81,7 +84,8 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
 
     /// The text of a parameter, which may be empty; nil when it was not sent.
     package mutating func take(_ name: String) throws(APIError) -> String? {
-        guard let place = places[name] else {
+        guard names.mayContain(name) else { return nil }
+        guard let place = place(of: name) else {
             guard !hasGroup(name) else {
                 throw .invalid("Invalid value for \(name): it must be a single value.", param: name)
             }
@@ -95,7 +99,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     mutating func takeSecret(_ name: String, mayBeEmpty: Bool = false) throws(APIError)
         -> SensitiveBytes?
     {
-        guard try take(name) != nil, let secret = places[name].flatMap({ entries[$0].secret })
+        guard try take(name) != nil, let secret = place(of: name).flatMap({ entries[$0].secret })
         else { return nil }
         guard mayBeEmpty || !secret.isEmpty else { throw .empty(name) }
         return secret
@@ -111,11 +115,11 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     /// True when the parameter itself was sent, with or without text.
-    package func has(_ name: String) -> Bool { places[name] != nil }
+    package func has(_ name: String) -> Bool { place(of: name) != nil }
 
     /// True when something like `name[…]` was sent. A value in the place of the group is refused.
     mutating func group(_ name: String) throws(APIError) -> Bool {
-        if let place = places[name] {
+        if let place = place(of: name) {
             // An empty text is an empty group, as form encoders write it.
             guard entries[place].value.isEmpty else {
                 throw .invalid("Invalid object", param: name)
@@ -144,6 +148,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
 
     /// The elements of an array in the order of their indexes.
     package mutating func takeArray(_ name: String) throws(APIError) -> [String] {
+        guard names.mayContain(name) else { return [] }
         var elements: [(index: Int, value: String)] = []
         for (key, value) in try takeMembers(of: name) {
             guard let index = Int(key), index >= 0 else {
@@ -163,7 +168,8 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
 
     /// Rejects the first unread parameter that is not accepted without effect.
     package func finish() throws(APIError) {
-        for (place, entry) in entries.enumerated() where !isRead[place] {
+        for place in entries.indices where !isRead[place] {
+            let entry = entries[place]
             if try fates.accepts(entry) { continue }
             try MethodParameters.refuseIfMisplaced(entry, among: entries)
             let name = APIError.shown(entry.name)
@@ -172,15 +178,21 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
         }
     }
 
-    private func hasGroup(_ name: String) -> Bool {
-        entries.contains { isBelow($0, name) }
+    /// True when something like `name[…]` was sent.
+    func hasGroup(_ name: String) -> Bool {
+        names.mayContain(name) && entries.contains { isBelow($0, name) }
+    }
+
+    private func place(of name: String) -> Int? {
+        guard names.mayContain(name) else { return nil }
+        return entries.firstIndex { $0.name.utf8.count == name.utf8.count && $0.name == name }
     }
 
     private func isBelow(_ entry: Entry, _ name: String) -> Bool {
         // On bytes: text would compare characters that look alike, and a combining mark can change
         // `[`.
-        entry.path.count > 1 && entry.name.utf8.starts(with: name.utf8)
-            && entry.name.utf8.dropFirst(name.utf8.count).first == UInt8(ascii: "[")
+        entry.name.utf8.dropFirst(name.utf8.count).first == UInt8(ascii: "[")
+            && entry.path.count > 1 && entry.name.utf8.starts(with: name.utf8)
     }
 }
 

@@ -22,6 +22,18 @@ enum RequestFingerprint {
         key: String, _ subject: Subject, _ parameters: Parameters, cardFingerprint: String?,
         by tokenizer: any CardTokenizer, deadline: MonotonicInstant
     ) async throws(APIError) -> IdempotencyClaim {
+        let digests = await tokenizer.keyedDigests(
+            of: messages(key: key, subject, parameters, cardFingerprint: cardFingerprint),
+            for: subject.caller.merchant, deadline: deadline)
+        guard let digests else { throw .unavailable }
+        return IdempotencyClaim(keyDigest: Array(digests[0].prefix(16)), fingerprint: digests[1])
+    }
+
+    /// Of the key, and of the request.
+    @inline(never)
+    private static func messages(
+        key: String, _ subject: Subject, _ parameters: Parameters, cardFingerprint: String?
+    ) -> [[UInt8]] {
         // The first text keeps digests of one use from being taken for those of another.
         var keyMessage = ByteWriter(capacity: 128)
         keyMessage.fields("sunny idempotency key 1", subject.caller.merchant, subject.caller.isLive)
@@ -32,16 +44,17 @@ enum RequestFingerprint {
         var message = ByteWriter(capacity: 480)
         message.fields("sunny request fingerprint 1", subject.caller.merchant)
         message.fields(subject.caller.isLive, subject.method, subject.segments)
-        for entry in parameters.entries
-        where !CardDraft.verificationCodeNames.contains(entry.name) {
-            let isNumber =
-                CardDraft.numberNames.contains(entry.name)
-                || entry.secret != nil && RegionalDraft.numberNames.contains(entry.name)
-            message.fields(entry.path, isNumber ? cardFingerprint ?? "" : entry.value)
+        for entry in parameters.entries {
+            var value = entry.value
+            if CardDraft.isSecret(entry.name) {
+                if CardDraft.verificationCodeNames.contains(entry.name) { continue }
+                let isNumber =
+                    CardDraft.numberNames.contains(entry.name)
+                    || entry.secret != nil && RegionalDraft.numberNames.contains(entry.name)
+                if isNumber { value = cardFingerprint ?? "" }
+            }
+            message.fields(entry.path, value)
         }
-        let digests = await tokenizer.keyedDigests(
-            of: [keyMessage.bytes, message.bytes], for: subject.caller.merchant, deadline: deadline)
-        guard let digests else { throw .unavailable }
-        return IdempotencyClaim(keyDigest: Array(digests[0].prefix(16)), fingerprint: digests[1])
+        return [keyMessage.bytes, message.bytes]
     }
 }

@@ -53,8 +53,8 @@ struct RequestHeaders: Sendable {
 
     /// A key acts for its own account only, which a request may name.
     func check(_ caller: Caller, in version: ClusterVersion) throws(APIError) {
-        guard [nil, caller.merchant.description, foreignAccount(in: version)].contains(account)
-        else {
+        guard let account else { return }
+        guard account == caller.merchant.description || foreignAccount(in: version) != nil else {
             throw .otherAccount("Stripe-Account")
         }
     }

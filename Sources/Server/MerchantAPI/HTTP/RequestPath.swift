@@ -13,9 +13,14 @@ package enum RequestPath {
         }
         var segments: [String] = []
         segments.reserveCapacity(4)
-        for part in Array(path.utf8).dropFirst().split(
-            separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-        {
+        var rest = Array(path.utf8)[...]
+        while !rest.isEmpty {
+            let part = rest.dropFirst().prefix { $0 != UInt8(ascii: "/") }
+            rest = rest[part.endIndex...]
+            if part.allSatisfy(FormDecoder.isPlain) {
+                segments.append(String(decoding: part, as: UTF8.self))
+                continue
+            }
             guard let decoded = FormDecoder.percentDecoded(part, plusIsBlank: false),
                 let text = String(validating: decoded, as: UTF8.self)
             else { throw malformed }

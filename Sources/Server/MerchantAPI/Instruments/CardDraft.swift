@@ -21,15 +21,36 @@ struct CardDraft: Sendable {
         numberNames + RegionalDraft.numberNames + verificationCodeNames + [
             AuthenticationParameters.cryptogramName
         ])
+    private static let secretFilter = NameFilter(secretNames)
     /// A card that is good for longer was mistyped.
     private static let expiryYearsMax = 50
 
-    /// Reads `type` and `card` below `prefix`, which is empty or the name of a group.
+    static func isSecret(_ name: String) -> Bool {
+        secretFilter.mayContain(name) && secretNames.contains(name)
+    }
+
+    /// The names of a card's parameters, which are put together once.
+    private final class Names: Sendable {
+        let type, card, number, month, year, code, billing, metadata: String
+
+        static let top = Names { $0 }
+        static let nested = Names { "payment_method_data[\($0)]" }
+
+        private init(_ name: (String) -> String) {
+            let card = name("card")
+            (type, self.card) = (name("type"), card)
+            (number, code) = (card + "[number]", card + "[cvc]")
+            (month, year) = (card + "[exp_month]", card + "[exp_year]")
+            (billing, metadata) = (name("billing_details"), name("metadata"))
+        }
+    }
+
+    /// Reads `type` and `card` below `prefix`, which is empty or `payment_method_data`.
     init(
         _ parameters: inout Parameters, below prefix: String, in context: ReadingContext
     ) throws(APIError) {
-        func name(_ part: String) -> String { prefix.isEmpty ? part : "\(prefix)[\(part)]" }
-        let type = name("type")
+        let names = prefix.isEmpty ? Names.top : Names.nested
+        let type = names.type
         switch Instrument.Kind(name: try parameters.required(type)) {
         case .card?: break
         case .processorPage?:
@@ -37,16 +58,15 @@ struct CardDraft: Sendable {
                 "Invalid \(type): processor_page can only be used in the payment_method_data with "
                     + "which a PaymentIntent or a SetupIntent is confirmed.", param: type)
         default:
-            let names = ([.card] + Instrument.Kind.regional).map(\.name).joined(separator: ", ")
-            throw .invalid("Invalid \(type): must be one of \(names)", param: type)
+            let kinds = ([.card] + Instrument.Kind.regional).map(\.name).joined(separator: ", ")
+            throw .invalid("Invalid \(type): must be one of \(kinds)", param: type)
         }
-        let card = name("card")
-        guard try parameters.group(card) else { throw .missing(card) }
-        number = try Self.number(&parameters, "\(card)[number]", in: context)
-        expiry = try Self.expiry(&parameters, card, in: context)
-        verificationCode = try Self.verificationCode(&parameters, "\(card)[cvc]", number.brand)
-        billing = try parameters.billingDetails(name("billing_details"))
-        metadata = try parameters.metadata(name("metadata"))
+        guard try parameters.group(names.card) else { throw .missing(names.card) }
+        number = try Self.number(&parameters, names.number, in: context)
+        expiry = try Self.expiry(&parameters, names, in: context)
+        verificationCode = try Self.verificationCode(&parameters, names.code, number.brand)
+        billing = try parameters.billingDetails(names.billing)
+        metadata = try parameters.metadata(names.metadata)
     }
 
     /// Reads the `card` of a token, which has the cardholder's address among its own members.
@@ -55,7 +75,7 @@ struct CardDraft: Sendable {
     ) throws(APIError) {
         guard try parameters.group("card") else { throw .missing("card") }
         number = try Self.number(&parameters, "card[number]", in: context)
-        expiry = try Self.expiry(&parameters, "card", in: context)
+        expiry = try Self.expiry(&parameters, .top, in: context)
         verificationCode = try Self.verificationCode(&parameters, "card[cvc]", number.brand)
         var billing = BillingDetails()
         billing.name = try parameters.clearableText("card[name]")
@@ -137,7 +157,7 @@ struct CardDraft: Sendable {
         case (true, false), (false, true):
             break
         }
-        if let feature = TestCards.missingFeature(of: number) {
+        if !context.isLive, let feature = TestCards.missingFeature(of: number) {
             throw .unbuilt(feature, param: name)
         }
         guard number.brand != .unknown else {
@@ -149,13 +169,11 @@ struct CardDraft: Sendable {
     }
 
     private static func expiry(
-        _ parameters: inout Parameters, _ card: String, in context: ReadingContext
+        _ parameters: inout Parameters, _ names: Names, in context: ReadingContext
     ) throws(APIError) -> CardExpiry {
-        guard let month = try parameters.integer("\(card)[exp_month]") else {
-            throw .missing("\(card)[exp_month]")
-        }
-        guard let writtenYear = try parameters.integer("\(card)[exp_year]") else {
-            throw .missing("\(card)[exp_year]")
+        guard let month = try parameters.integer(names.month) else { throw .missing(names.month) }
+        guard let writtenYear = try parameters.integer(names.year) else {
+            throw .missing(names.year)
         }
         let invalidMonth = APIError.card(
             "Your card's expiration month is invalid.", code: "invalid_expiry_month",
@@ -206,11 +224,11 @@ extension APIError {
 }
 
 /// Where the method of a payment is to come from.
-enum MethodDraft: Sendable {
+indirect enum MethodDraft: Sendable {
     case stored(PaymentMethodID)
     case card(CardDraft)
     case processorPage(BillingDetails, Metadata)
-    indirect case regional(RegionalDraft)
+    case regional(RegionalDraft)
 
     /// Reads a new method below `prefix`, which is empty or `payment_method_data`.
     static func readNew(

@@ -115,9 +115,7 @@ enum MethodParameters {
         _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> MethodTerms.Options {
         var options = MethodTerms.Options()
-        guard parameters.entries.contains(where: { $0.path[0] == "payment_method_options" }) else {
-            return options
-        }
+        guard parameters.hasGroup("payment_method_options") else { return options }
         let after = "payment_method_options[pix][expires_after_seconds]"
         let at = "payment_method_options[pix][expires_at]"
         guard !parameters.has(after) || !parameters.has(at) else {

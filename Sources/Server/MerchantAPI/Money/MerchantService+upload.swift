@@ -18,6 +18,7 @@ extension MerchantService {
         }
     }
 
+    @inline(never)
     func upload(_ exchange: Exchange, _ subject: RequestFingerprint.Subject) async throws(APIError)
         -> Answer
     {

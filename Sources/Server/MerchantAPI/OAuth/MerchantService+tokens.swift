@@ -13,6 +13,7 @@ extension MerchantService {
     var civilTime: Timestamp { gateway.agreedTime ?? loop.wallTime }
 
     /// Leaves a proof unspent, as the head of a request may be checked before its body.
+    @inline(never)
     func holder(ofToken text: String, _ request: APIRequest) async throws(APIError) -> Caller {
         guard let accessTokens, let token = try await accessTokens.token(text, now: civilTime)
         else {
@@ -55,6 +56,7 @@ extension MerchantService {
         return caller
     }
 
+    @inline(never)
     func spend(
         _ proof: SingleUse, at merchant: MerchantID, by deadline: MonotonicInstant
     ) async throws(APIError) {

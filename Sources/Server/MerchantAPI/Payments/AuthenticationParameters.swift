@@ -11,10 +11,11 @@ enum AuthenticationParameters {
     static func request(
         _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> ChallengeRequest? {
-        let requests = ChallengeRequest.allCases.map { ($0.name, Optional($0)) }
+        var requests: [(word: String, value: ChallengeRequest?)] {
+            ChallengeRequest.allCases.map { ($0.name, $0) } + [("automatic", nil)]
+        }
         let chosen = try parameters.choice(
-            "payment_method_options[card][request_three_d_secure]",
-            of: requests + [("automatic", nil)])
+            "payment_method_options[card][request_three_d_secure]", of: requests)
         guard let request = chosen ?? nil else { return nil }
         guard context.clusterVersion.supports(.processors) else { throw .beingUpdated }
         return request

@@ -2,6 +2,16 @@ import Payments
 import Primitives
 import Requests
 
+extension CommandDraft {
+    /// True for the most frequent commands, which name no endpoint and need no `complete`.
+    var isReadyToSend: Bool {
+        switch self {
+        case .createPayment, .confirmPayment, .capturePayment, .createPaymentMethod: true
+        default: false
+        }
+    }
+}
+
 extension MerchantReader {
     /// Finds the card of a customer that is charged, and the charge that is changed.
     func complete(

@@ -274,6 +274,7 @@ enum PaymentParameters {
     private static func readHoldOptions(
         _ parameters: inout Parameters
     ) throws(APIError) -> HoldOptions {
+        guard parameters.hasGroup("payment_method_options[card]") else { return HoldOptions() }
         func wants(_ option: String) throws(APIError) -> Bool {
             try parameters.choice(
                 "payment_method_options[card][\(option)]",

@@ -12,7 +12,8 @@ package enum StatementText {
     package static func make(name: String, suffix: String? = nil) -> String? {
         let name = LatinText.ascii(name)
         guard let suffix else {
-            return name.isEmpty ? nil : String(name.prefix(characterCountMax))
+            guard name.utf8.count > characterCountMax else { return name.isEmpty ? nil : name }
+            return String(name.prefix(characterCountMax))
         }
         let room = characterCountMax - separator.utf8.count - suffix.utf8.count
         guard room > 0, !name.isEmpty else { return suffix }

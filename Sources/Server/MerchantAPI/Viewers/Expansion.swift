@@ -17,7 +17,7 @@ struct Expansion: Sendable {
 
     /// The expansion below a member; nil when the member stays a reference.
     subscript(_ name: String) -> Expansion? {
-        guard var child = children[name] else { return nil }
+        guard !isEmpty, var child = children[name] else { return nil }
         child.objects = objects
         return child
     }
@@ -37,8 +37,9 @@ struct Expansion: Sendable {
         _ parameters: inout Parameters, root: ObjectSchema, for viewer: Viewer
     ) throws(APIError) -> Expansion {
         try viewer.require(root.resources, for: "This answer")
-        var (expansion, reached) = (Expansion(), [APIResource]())
         let paths = try parameters.takeArray("expand")
+        guard !paths.isEmpty else { return Expansion() }
+        var (expansion, reached) = (Expansion(), [APIResource]())
         guard paths.count <= pathCountMax else {
             throw .invalid(
                 "You cannot expand more than \(pathCountMax) properties.", param: "expand")
@@ -80,5 +81,10 @@ struct Expansion: Sendable {
 struct ExpandedObjects: Sendable {
     var payments: [PaymentID: Payment] = [:]
     var records: [IdentifierStem: MerchantRecord] = [:]
-    var account: ShownAccount?
+    var account: ShownAccount? {
+        get { boxedAccount.first }
+        set { boxedAccount = newValue.map { [$0] } ?? [] }
+    }
+    /// On the heap, as every request carries an expansion, and nearly none an account.
+    private var boxedAccount: [ShownAccount] = []
 }
