@@ -70,7 +70,7 @@ package enum GCM {
     private let context: OpaquePointer
 
     // Proof: it is never changed or freed, and OpenSSL lets threads share it.
-    private nonisolated(unsafe) static let cipher = unsafe EVP_CIPHER_fetch(nil, "AES-256-GCM", nil)
+    private nonisolated(unsafe) static let cipher = unsafe ccipher_make_gcm()
 
     /// Without a nonce, `begin` precedes each use.
     init(_ key: [UInt8], nonce: [UInt8]? = nil, encrypts: Bool) {

@@ -10,11 +10,15 @@ package import Primitives
 @safe package final class LockedKey: @unchecked Sendable {
     static let byteCount = 32
 
+    /// Behind the key lies its expansion for HMAC.
+    private static let pageByteCount = byteCount + MemoryLayout<ccipher_hmac_key>.size
+
     private let page: UnsafeMutableRawPointer
+    private let expanded: UnsafeMutablePointer<ccipher_hmac_key>
 
     init(_ key: SymmetricKey) {
-        let count = Self.byteCount
-        precondition(key.bitCount == 8 * count, "a key of \(key.bitCount) bits")
+        let count = Self.pageByteCount
+        precondition(key.bitCount == 8 * Self.byteCount, "a key of \(key.bitCount) bits")
         let made = unsafe mmap(
             nil, count, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
         guard let made = unsafe made, Int(bitPattern: made) != -1 else {
@@ -24,9 +28,11 @@ package import Primitives
         unsafe mlock(made, count)
         unsafe madvise(made, count, MADV_DONTDUMP)
         unsafe key.withUnsafeBytes {
-            unsafe made.copyMemory(from: $0.baseAddress!, byteCount: count)
+            unsafe made.copyMemory(from: $0.baseAddress!, byteCount: Self.byteCount)
         }
         unsafe page = unsafe made
+        unsafe expanded = (made + Self.byteCount).bindMemory(to: ccipher_hmac_key.self, capacity: 1)
+        unsafe ccipher_hmac_expand(expanded, made)
     }
 
     package convenience init(_ key: Secret<[UInt8]>) throws(VaultError) {
@@ -36,8 +42,8 @@ package import Primitives
     }
 
     deinit {
-        unsafe explicit_bzero(page, Self.byteCount)
-        unsafe munmap(page, Self.byteCount)
+        unsafe explicit_bzero(page, Self.pageByteCount)
+        unsafe munmap(page, Self.pageByteCount)
     }
 
     /// A copy for one operation, which swift-crypto overwrites.
@@ -55,11 +61,8 @@ package import Primitives
     /// HMAC-SHA-256 of one piece behind another.
     package func authenticationCode(of first: [UInt8], _ second: [UInt8]) -> [UInt8] {
         defer { withExtendedLifetime(self) {} }
-        var code = [UInt8](repeating: 0, count: KeyedDigest.byteCount)
-        let isDone = unsafe ccipher_hmac(
-            fetchedSHA256, page, Int32(Self.byteCount), first, first.count, second, second.count,
-            &code)
-        precondition(isDone, "OpenSSL has no HMAC-SHA-256")
+        var code = [UInt8](zeroCount: KeyedDigest.byteCount)
+        unsafe ccipher_hmac(expanded, first, first.count, second, second.count, &code)
         return code
     }
 
