@@ -119,6 +119,16 @@ struct MerchantConnectionTests {
         }
     }
 
+    @Test("does not gather the bytes behind a request for an upgrade")
+    func upgrade() throws {
+        let client = try listener.connect(
+            "GET /a HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n")
+        client.send(String(repeating: "x", count: 1 << 20))
+        try listener.answer()
+        #expect(try client.received() == Self.ok("/a"))
+        #expect(client.socket.hasEndedOutput)
+    }
+
     @Test("begins no request while the client does not read")
     func slowReader() throws {
         let client = try listener.connect(Self.get("/a") + Self.get("/b"))

@@ -75,8 +75,12 @@ package final class MerchantConnection: ChannelDuplexHandler {
         limits.maxHeaderFieldSize = options.headerFieldByteCountMax + room
         limits.maxHeaderListSize = options.headerListByteCountMax + room
         limits.maxHeaderFieldCount = options.headerFieldCountMax
+        // Behind a request for an upgrade the decoder stops reading, and would keep every byte.
+        // Otherwise it keeps less than a head.
         try pipeline.addHandlers(
-            ByteToMessageHandler(HTTPRequestDecoder(limitConfiguration: limits)),
+            ByteToMessageHandler(
+                HTTPRequestDecoder(limitConfiguration: limits),
+                maximumBufferSize: 2 * (options.headerListByteCountMax + room)),
             MerchantConnection(gate.connection, gate: gate, backend: backend))
     }
 
