@@ -64,7 +64,7 @@ struct ThrottleTests {
         flood.run(seconds: 4, perNode: perNode)
         flood.run(seconds: 5, perNode: perNode)
         #expect(flood.servedCount >= 4950)
-        #expect(flood.shedCount < flood.servedCount / 8)
+        #expect(flood.shedCount < flood.servedCount / 10)
     }
 
     @Test("refusals end with the flood")
