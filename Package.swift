@@ -684,7 +684,7 @@ let package = Package(
         tests(of: "Chaos", ["ConfigText", "Primitives"]),
         tests(
             of: "Reconciliation",
-            ["Acquirer", "Admin", "Connectors", "ISO8583", "Payments", "Primitives"]),
+            ["Acquirer", "Admin", "Connectors", "ISO8583", "Payments", "Primitives", grdb]),
         tests(of: "Admin", ["AdminWire", "Payments", "Primitives", "Vault"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
         tests(

@@ -72,6 +72,7 @@ package struct AdoptionJournal {
         since time: Timestamp, hasTerminals: Bool, _ body: (HostRecord) throws -> Void
     ) throws {
         try queue.inDatabase { database in
+            // The journal has no index by reference, so each look-up there would read all of it.
             try database.execute(
                 sql: """
                     CREATE TABLE heard AS
@@ -82,6 +83,10 @@ package struct AdoptionJournal {
                     CREATE TABLE answered AS
                         SELECT * FROM journal.advices WHERE rrn IN (SELECT rrn FROM heard);
                     CREATE INDEX answered_by_reference ON answered (rrn);
+                    CREATE TABLE booked AS
+                        SELECT * FROM journal.transactions WHERE rrn IN (SELECT rrn FROM heard)
+                        ORDER BY id;
+                    CREATE INDEX booked_by_reference ON booked (rrn);
                     """, arguments: [time.milliseconds])
             let hasReferences = try database.tableExists("host_references", in: "journal")
             try String.fetchCursor(database, sql: "SELECT DISTINCT rrn FROM heard ORDER BY rrn")
@@ -94,7 +99,7 @@ package struct AdoptionJournal {
                     let host = hasReferences ? try rows("journal.host_references").first : nil
                     try JournalEntry(
                         link: name, reference: reference, hostReference: host?["host_reference"],
-                        transactions: rows("journal.transactions"), advices: rows("answered"),
+                        transactions: rows("booked"), advices: rows("answered"),
                         heard: rows("heard")
                     ).record(hasTerminals: hasTerminals).map(body)
                 }
