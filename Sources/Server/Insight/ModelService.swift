@@ -68,12 +68,20 @@ extension GatewayRouter {
     private func ask(_ ask: ModelAsk, of asked: [MerchantShard], deadline: MonotonicInstant) async
         -> [ShardModels?]
     {
-        let tasks = asked.map { shard in
-            Task { await within(deadline, else: nil) { await shard.ask(ask, deadline: deadline) } }
+        guard !asked.isEmpty else { return [] }
+        var (answers, openCount) = ([ShardModels?](repeating: nil, count: asked.count), asked.count)
+        // Waiting for a task's value would leave the loop.
+        return await loop.suspend { resumption in
+            for (place, shard) in asked.enumerated() {
+                Task {
+                    let answer = await within(deadline, else: nil) {
+                        await shard.ask(ask, deadline: deadline)
+                    }
+                    (answers[place], openCount) = (answer, openCount - 1)
+                    if openCount == 0 { resumption.resume(returning: answers) }
+                }
+            }
         }
-        var answers: [ShardModels?] = []
-        for task in tasks { answers.append(await task.value) }
-        return answers
     }
 
     /// The decisions about the approved payments of this node's shards as lines, in portions.
