@@ -264,12 +264,9 @@ extension AggregateRow {
     func writeColumns(to bytes: inout [UInt8]) {
         bytes.removeAll(keepingCapacity: true)
         var writer = ByteWriter(continuing: consume bytes)
-        writer.write(key.kind.rawValue)
+        writer.fields(key.kind.rawValue)
         key.name.encode(to: &writer)
-        writer.write(owner)
-        writer.writeSigned(created)
-        writer.writeVarint(version)
-        writer.write(isOpen)
+        writer.fields(owner, created, version, isOpen)
         bytes = writer.takeBytes()
     }
 

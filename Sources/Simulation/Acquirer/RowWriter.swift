@@ -1,5 +1,6 @@
 import GRDB
 import GRDBSQLite
+import Primitives
 
 /// Writes rows by a prepared statement: each value in the order of its parameter, then `finishRow`.
 ///

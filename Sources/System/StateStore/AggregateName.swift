@@ -58,7 +58,7 @@ public struct AggregateName: Hashable, Comparable, Sendable, CustomStringConvert
 
     /// Writes it as a `ByteWriter` writes text.
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(count))
+        writer.fields(UInt64(count))
         withBytes { writer.writeRaw($0) }
     }
 

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Writes groups of bits, the highest bit first, into room that has eight bytes to spare.
 struct BitWriter {
     private let room: UnsafeMutableRawBufferPointer

@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 
 /// Bytes that are written again and again, and lent to SQLite and to coders without a copy.
 struct ByteBuffer: ~Copyable {

@@ -151,7 +151,7 @@ extension ShardEvent: BinaryCodable {
             let (scope, base): (PaymentScope, UInt64) = (try reader.field(), try reader.field())
             var again = reader
             self = .payment(scope, base: base, events: try reader.field())
-            _ = try again.readVarint()
+            _ = try again.field(UInt64.self)
             found(try again.readRaw(reader.offset - again.offset))
         case 1: self = .methodCreated(try reader.field())
         case 2: self = .keyClaimed(try reader.field(), awaited: try reader.field())
