@@ -214,6 +214,8 @@ CONTACT = {"name": "Ada", "email": "ada@example.com", "phone": "+41 31 000 00 00
 def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     call: Caller, hooks: HookServer
 ) -> None:
+    # A new cluster makes an account of its file's merchant within seconds.
+    eventually(lambda: call("GET /v1/account")["created"])
     account = call("GET /v1/account")
     assert call("GET /v1/accounts")["data"] == []
     assert call("GET /v1/accounts/{id}", account["id"]) == account
