@@ -10,6 +10,9 @@ import WebWire
 // Stripe's events always have an enabled endpoint.
 //
 //   off ─▶ registering ─▶ disabling (the old one) ─▶ on ─▶ enabling (the old one) ─▶ off
+//
+// A call without an answer may still arrive at any time. So each is repeated under its key before
+// its opposite is sent, which makes the late one a repetition without effect.
 
 /// Puts the gateway's endpoint at Stripe in the place of the shop's, and takes it out. Loop only.
 struct RelaySwitch {
@@ -19,7 +22,7 @@ struct RelaySwitch {
     private var mending: MoveOrder?
     private var order: MoveOrder { mending ?? move.run.order }
 
-    /// The keys for the endpoints of one run. A run needs a second only after a fault.
+    /// The fixed keys of one write. It needs a second only after a fault.
     private static let keyCount = 4
 
     init(source: Source, move: Move) { (self.source, self.move) = (source, move) }
@@ -46,21 +49,36 @@ struct RelaySwitch {
             }
             return try await set(.disabling(names, own))
         }
+        if case .enabling = move.relay, mending == nil { return try await turnOff() }
         if let old = names.old, endpoints.isEnabled(old) {
             try await set(.disabling(names, own))
-            guard try await send(SourceEndpoints.setting(old, isEnabled: false)) != nil else {
-                throw .stop(.endpointRefused)
-            }
+            try await turn(old, isEnabled: false)
         }
         try await set(.on(names, own))
     }
 
-    /// Makes the gateway's only endpoint; nil if Stripe rejects it. Every try of a run goes through
-    /// the same keys in their order, so that a call that arrives late makes no second endpoint.
+    /// Every try of a write goes through the same keys in their order. The last is a random one.
+    private static func seeds(_ name: String) -> [[UInt8]?] {
+        (0..<keyCount).map { Array("\(name) \($0)".utf8) } + [nil]
+    }
+
+    /// Enables or disables the shop's endpoint. The keys outlast a run, as the gateway's endpoint
+    /// names them.
+    private func turn(_ old: String, isEnabled: Bool) async throws(SourceFault) {
+        let write = SourceEndpoints.setting(old, isEnabled: isEnabled)
+        for seed in Self.seeds(move.relay.own?.id ?? "\(move.run.number)") {
+            let answer = try await answer(to: write, seed: seed)
+            if answer.status >= 500 { continue }
+            guard try Self.read(answer) != nil else { throw .stop(.endpointRefused) }
+            // The answer may be a stored one, whose effect is gone.
+            if try await list().isEnabled(old) == isEnabled { return }
+        }
+        throw .silent
+    }
+
+    /// Makes the gateway's only endpoint; nil if Stripe rejects it.
     private func register(_ write: SourceWrite) async throws(SourceFault) -> Move.Relay.Own? {
-        for number in 0...Self.keyCount {
-            let isLast = number == Self.keyCount
-            let seed = isLast ? nil : Array("\(move.run.number) \(number)".utf8)
+        for seed in Self.seeds("\(move.run.number)") {
             let answer = try await answer(to: write, seed: seed)
             // Stripe repeats an error for its key, and also an endpoint that is deleted by now.
             if answer.status >= 500 { continue }
@@ -70,7 +88,7 @@ struct RelaySwitch {
             let endpoints = try await list()
             // Stripe shows a secret only once, so any other endpoint of ours is of no use.
             for other in endpoints.own where other != id || !endpoints.isEnabled(id) {
-                _ = try await send(SourceEndpoints.deleting(other))
+                try await delete(other)
             }
             if endpoints.isEnabled(id) { return .init(id: id, secret: secret) }
         }
@@ -103,14 +121,21 @@ struct RelaySwitch {
 
     func turnOff() async throws(SourceFault) {
         guard let names = move.relay.names else { return }
+        if case .disabling(_, let own) = move.relay, let old = names.old {
+            let endpoints = try await list()
+            if endpoints.isEnabled(own.id), endpoints.isEnabled(old) {
+                do { try await turn(old, isEnabled: false) } catch {
+                    // A call that Stripe rejects cannot act late.
+                    if error != .stop(.endpointRefused) { throw error }
+                }
+            }
+        }
         if let own = move.relay.own { try await set(.enabling(names, own)) }
         let endpoints = try await list()
-        if let old = names.old, endpoints.has(old), !endpoints.isEnabled(old),
-            try await send(SourceEndpoints.setting(old, isEnabled: true)) == nil
-        {
-            throw .stop(.endpointRefused)
+        if let old = names.old, endpoints.has(old), !endpoints.isEnabled(old) {
+            try await turn(old, isEnabled: true)
         }
-        for id in endpoints.own { _ = try await send(SourceEndpoints.deleting(id)) }
+        for id in endpoints.own { try await delete(id) }
         try await set(.off)
     }
 
@@ -158,9 +183,9 @@ struct RelaySwitch {
         }
     }
 
-    /// Nil if Stripe rejects it. Each follows from a new list, so it needs no earlier key.
-    private func send(_ write: SourceWrite) async throws(SourceFault) -> JSONValue? {
-        try Self.read(await answer(to: write, seed: nil))
+    /// Needs no key, as Stripe never uses an id again.
+    private func delete(_ id: String) async throws(SourceFault) {
+        _ = try Self.read(await answer(to: SourceEndpoints.deleting(id), seed: nil))
     }
 
     private func answer(to write: SourceWrite, seed: [UInt8]?) async throws(SourceFault)

@@ -51,6 +51,8 @@ private final class MoveRun: @unchecked Sendable {
     /// The faults that are left for the present step.
     private var faultCount = 0
     private var listingCount = 0
+    /// Whether the call that enables the old endpoint is to arrive after the next cut-over.
+    private var willEnableLate = false
     /// From its making until the restore.
     private var backup: String?
     /// The destination at that time, where the restore is to lose all that came later.
@@ -115,11 +117,14 @@ private final class MoveRun: @unchecked Sendable {
         try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
         if world.seed % 3 == 2 { try backUp() }
         // A restore that lost a jump of the test clock would put its window of doubt before it.
-        let days = chance(2) ? draw(0...3) : draw(4...30)
+        let goesAllBack = world.seed % 12 == 6
+        let days = goesAllBack ? 0 : chance(2) ? draw(0...3) : draw(4...30)
         try live(days: oldArchive == nil ? days : 0)
         if world.seed % 2 == 0 {
-            try move(
-                "kind=back&confirm=true&share[percent]=\(chance(2) ? 100 : draw(30...99))", act)
+            let percent = goesAllBack || chance(2) ? 100 : draw(30...99)
+            willEnableLate = goesAllBack
+            try move("kind=back&confirm=true&share[percent]=\(percent)", act)
+            willEnableLate = false
         }
         if let backup { try restore(to: backup, downFor: oldArchive == nil ? 0 : days) }
         try cutOver(percent: 100, act)
@@ -205,8 +210,9 @@ private final class MoveRun: @unchecked Sendable {
         if request.method == "GET", request.path == "/v1/webhook_endpoints" {
             listingCount += 1
             // The registration follows the third listing, and then comes after its own retry.
-            if listingCount == 3, world.seed % 4 == 3 {
-                count("late_registration")
+            if listingCount == 3 && world.seed % 4 == 3 || willEnableLate {
+                count(willEnableLate ? "late_enabling" : "late_registration")
+                willEnableLate = false
                 world.schedule(after: .zero) { [self] in
                     processor.tell("stall \(Self.stall) count 1")
                 }
