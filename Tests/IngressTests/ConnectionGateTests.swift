@@ -64,6 +64,19 @@ struct ConnectionGateTests {
         }
     }
 
+    @Test("bring no further bytes behind a request for an upgrade, and end with its answer")
+    func upgrade() throws {
+        let listener = Listener()
+        let client = try listener.accept(
+            "GET / HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n")
+        let later = ByteBuffer(string: "more")
+        try client.channel.writeInbound(later)
+        #expect(later == ByteBuffer(repeating: 0, count: 4))
+        try client.answer()
+        listener.loop.advanceTime(by: .seconds(2))
+        #expect(!client.isOpen)
+    }
+
     @Test("have ten seconds for their first head, however often they send")
     func firstHead() throws {
         let listener = Listener()

@@ -21,6 +21,8 @@ package final class ConnectionGate: ChannelInboundHandler {
         /// A request has no whole answer yet. HTTP/2 stays here, as its other frames are no heads.
         case inUse
         case betweenRequests(hasRead: Bool)
+        /// The last request is whole, and the connection ends behind its answer.
+        case ending
         case closed
     }
 
@@ -62,7 +64,7 @@ package final class ConnectionGate: ChannelInboundHandler {
         case .betweenRequests:
             state = .betweenRequests(hasRead: true)
             context.fireChannelRead(data)
-        case .closed:
+        case .ending, .closed:
             unwrapInboundIn(data).wipe()
         }
     }
@@ -106,6 +108,10 @@ package final class ConnectionGate: ChannelInboundHandler {
     /// All requests of a connection of HTTP/1 are answered.
     func becameIdle() {
         if case .inUse = state { state = .betweenRequests(hasRead: false) }
+    }
+
+    func discardInput() {
+        if case .inUse = state { state = .ending }
     }
 
     private func readProxyHeader(

@@ -22,6 +22,8 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
         /// Whether the connection outlasts it.
         var persists: Bool
         var awaitsContinue: Bool
+        /// The decoder stops behind such a request, and would keep every further byte.
+        let asksForUpgrade: Bool
     }
 
     /// A client sends the next requests before it has the answers: in the order of both.
@@ -56,9 +58,11 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
                 && head.headers[canonicalForm: "expect"].contains {
                     $0.lowercased() == "100-continue"
                 }
+            let upgrades = head.method == .CONNECT || head.headers.contains(name: "upgrade")
             exchanges.append(
                 Exchange(
-                    version: head.version, persists: head.isKeepAlive, awaitsContinue: awaits))
+                    version: head.version, persists: head.isKeepAlive && !upgrades,
+                    awaitsContinue: awaits, asksForUpgrade: upgrades))
         case .body(let bytes):
             if openBody.count == Self.openPartCountMax { openBody.removeFirst() }
             openBody.append(bytes)
@@ -66,6 +70,7 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
             if !exchanges.isEmpty { exchanges[exchanges.count - 1].awaitsContinue = false }
         case .end:
             openBody.removeAll(keepingCapacity: true)
+            if exchanges.last?.asksForUpgrade == true { gate?.discardInput() }
         }
         context.fireChannelRead(data)
     }
