@@ -13,7 +13,8 @@ import Testing
             seen.formUnion(verdict.counts.keys)
         }
         let expected: Set = [
-            "late_enabling", "late_registration", "left_at_stripe", "restored", "resumed_at_stripe",
+            "late_disabling", "late_enabling", "late_registration", "left_at_stripe", "restored",
+            "resumed_at_stripe",
         ]
         #expect(expected.subtracting(seen) == [])
     }

@@ -51,8 +51,9 @@ private final class MoveRun: @unchecked Sendable {
     /// The faults that are left for the present step.
     private var faultCount = 0
     private var listingCount = 0
-    /// Whether the call that enables the old endpoint is to arrive after the next cut-over.
-    private var willEnableLate = false
+    /// Calls that turn the old endpoint, and arrive only after the next run has turned it back.
+    private var lateCalls: (earlier: WebRequest?, present: WebRequest?)
+    private var goesAllBack: Bool { world.seed % 12 == 6 }
     /// From its making until the restore.
     private var backup: String?
     /// The destination at that time, where the restore is to lose all that came later.
@@ -117,14 +118,11 @@ private final class MoveRun: @unchecked Sendable {
         try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
         if world.seed % 3 == 2 { try backUp() }
         // A restore that lost a jump of the test clock would put its window of doubt before it.
-        let goesAllBack = world.seed % 12 == 6
         let days = goesAllBack ? 0 : chance(2) ? draw(0...3) : draw(4...30)
         try live(days: oldArchive == nil ? days : 0)
         if world.seed % 2 == 0 {
             let percent = goesAllBack || chance(2) ? 100 : draw(30...99)
-            willEnableLate = goesAllBack
             try move("kind=back&confirm=true&share[percent]=\(percent)", act)
-            willEnableLate = false
         }
         if let backup { try restore(to: backup, downFor: oldArchive == nil ? 0 : days) }
         try cutOver(percent: 100, act)
@@ -182,7 +180,21 @@ private final class MoveRun: @unchecked Sendable {
             if status == "stopped" || status != "running" && !isStarted { start() }
             return status == "done" && shop.client.openCount == 0
         }
+        try deliverLateCall()
         try awaitRest()
+    }
+
+    private func deliverLateCall() throws {
+        defer { lateCalls = (lateCalls.present, nil) }
+        guard let request = lateCalls.earlier, lateCalls.present != nil else { return }
+        let path = "webhook_endpoints/\(shop.oldEndpoint)"
+        let status = stripe.call("GET", path)["status"]
+        count(status == "enabled" ? "late_disabling" : "late_enabling")
+        stripe.deliver(request)
+        guard stripe.call("GET", path)["status"] == status else {
+            throw WorldFailure.violated(
+                "P4 a late call has turned the old endpoint", elapsed: world.elapsed)
+        }
     }
 
     /// A restore would rightly lose the shop's changes, so it makes none after the backup.
@@ -210,14 +222,17 @@ private final class MoveRun: @unchecked Sendable {
         if request.method == "GET", request.path == "/v1/webhook_endpoints" {
             listingCount += 1
             // The registration follows the third listing, and then comes after its own retry.
-            if listingCount == 3 && world.seed % 4 == 3 || willEnableLate {
-                count(willEnableLate ? "late_enabling" : "late_registration")
-                willEnableLate = false
+            if listingCount == 3, world.seed % 4 == 3 {
+                count("late_registration")
                 world.schedule(after: .zero) { [self] in
                     processor.tell("stall \(Self.stall) count 1")
                 }
                 return nil
             }
+        }
+        if goesAllBack, lateCalls.present == nil, request.body.starts(with: "disabled=".utf8) {
+            lateCalls.present = request
+            return .rateLimited
         }
         guard faultCount > 0, chance(request.isOfMove ? 6 : 40),
             let fault = Fault.allCases.randomElement(using: &world.random)

@@ -33,18 +33,24 @@ final class WatchedStripe: @unchecked Sendable {
     /// Its answer, which may be an error. Null until the host has started.
     @discardableResult
     func call(_ method: String, _ path: String, _ form: String = "") -> JSONValue {
-        guard let last, let key = last.accounts.first?.apiKey else { return .null }
+        guard let key = last?.accounts.first?.apiKey else { return .null }
+        let request = WebRequest(
+            method, "/v1/\(path)?\(form)", headers: [("Authorization", "Bearer \(key)")])
+        guard let response = deliver(request) else { return .null }
+        if method != "GET" { note("the dashboard: \(method) \(path) \(form): \(response.status)") }
+        return JSONValue(parsing: response.body) ?? .null
+    }
+
+    /// Lets a request act at once, past the host and its faults.
+    @discardableResult
+    func deliver(_ request: WebRequest) -> WebResponse? {
+        guard let last else { return nil }
         var turn = ProcessorTurn(
             now: last.now, clock: last.clock, origin: last.origin, accounts: last.accounts,
             seed: random.next())
-        let request = WebRequest(
-            method, "/v1/\(path)?\(form)", headers: [("Authorization", "Bearer \(key)")])
         let response = stripe.onRequest(request, fault: nil, &turn)
-        if method != "GET" {
-            unsent.append(turn)
-            note("the dashboard: \(method) \(path) \(form): \(response.status)")
-        }
-        return JSONValue(parsing: response.body) ?? .null
+        if request.method != "GET" { unsent.append(turn) }
+        return response
     }
 
     /// At most a hundred, the oldest first.
