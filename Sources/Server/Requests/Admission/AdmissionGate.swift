@@ -22,6 +22,10 @@ public actor AdmissionGate: LoopActor {
     /// Far more than are refused at one time.
     private static let throttleCountMax = 4096
 
+    /// A thousand may wait in excess when shedding begins. Their refusals in one go would hold up
+    /// all other merchants for a tenth of a second.
+    private static let shedCountPerArrival = 4
+
     private let isBehind: Backlog
     private var admission = Admission()
     private var waiters: [Admission.Ticket: Resumption<Bool>] = [:]
@@ -71,7 +75,10 @@ public actor AdmissionGate: LoopActor {
         guard let ticket else { return true }
         let isAdmitted = await loop.suspend { waiter in
             waiters[ticket] = waiter
-            while let shed = admission.shed() { resume(shed, isAdmitted: false) }
+            for _ in 0..<Self.shedCountPerArrival {
+                guard let shed = admission.shed() else { break }
+                resume(shed, isAdmitted: false)
+            }
         }
         guard isAdmitted else { return refuse(traffic, overloaded: "node") }
         waits.observe(microseconds: (loop.now - arrived).wholeNanoseconds / 1000)
