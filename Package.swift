@@ -523,7 +523,7 @@ let commandLine = layer(
         room(
             "Laboratory",
             [
-                "Admin", "CFaults", "Chaos", "Cluster", "CommandKit", "ConfigText",
+                "Admin", "CFaults", "Chaos", "Clearing", "Cluster", "CommandKit", "ConfigText",
                 "Connectors", "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM",
                 "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Lake",
                 "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",

@@ -48,15 +48,20 @@ struct SubscriptionsBench {
         let payments = LoadTraffic(
             addresses: addresses, connectionCount: 48, perSecond: Double(rate),
             makeClient: try cluster.makeMerchant().shop.clients(.only(.pay)))
-        // Far enough ahead for the fill, and too near for a day's settlement.
-        let start = Int(time(nil)) + 7200
+        // The run takes three hours of the test clock, and must not meet a day's settlement.
+        let restOfDay = 86_400 - Int(time(nil)) % 86_400
+        let lead = restOfDay < 4 * 3600 ? restOfDay : 0
+        if lead > 0 { try cluster.advanceClock(by: .seconds(lead)) }
+        // Far enough ahead for the fill.
+        let start = Int(time(nil)) + lead + 7200
         try shop.subscribe(count, perCustomer: 1, trialEnd: start)
         ProcessUse(cluster.pids).waitUntilQuiet()
         _ = LoadGenerator.run(payments, for: .seconds(seconds / 3))
         let result = LoadGenerator.run(payments, for: .seconds(seconds))
         let alone = report("payments alone", Int64(seconds), result)
         let begun = try night(
-            "until all periods have begun", .seconds(start - Int(time(nil)) + 5), "created", count,
+            "until all periods have begun", .seconds(start - lead - Int(time(nil)) + 5), "created",
+            count,
             payments)
         let paid = try night(
             "until all are finalized and charged", .seconds(3600), "paid", count, payments)

@@ -1,6 +1,8 @@
 import Chaos
+import Clearing
 import CommandKit
 import Glibc
+import Primitives
 
 /// Destroys the nodes of a scenario, and follows the manual to a copy that is open.
 ///
@@ -25,8 +27,13 @@ struct ProcessRestore {
         access.isCutOff = true
         let isOpen = replace(by: first)
         access.isCutOff = false
-        // The day's file closes the window of doubt, for which refunds and captures wait.
-        return isOpen && staff.perform(.dayEnd) && staff.resendHeldOrders()
+        // The day's file closes the window of doubt, for which refunds and captures wait. Shortly
+        // before midnight the window reaches into the next day.
+        let now = Timestamp(milliseconds: Int64(time(nil)) * 1000)
+        let isLate =
+            CivilDay(now.advanced(byMilliseconds: Doubt.marginMilliseconds)) > CivilDay(now)
+        return isOpen && staff.perform(.dayEnd) && (!isLate || staff.perform(.dayEnd))
+            && staff.resendHeldOrders()
     }
 
     private func replace(by backup: String) -> Bool {
