@@ -1,7 +1,7 @@
 public import Payments
 public import Primitives
 
-// What an entry says of the request that it answers.
+// The facts that a log entry stores about its request and its idempotency key.
 
 /// The parts of an outcome, which is built once the entry's events are applied.
 public enum OutcomeReference: Hashable, Sendable {
