@@ -87,6 +87,18 @@ struct BundleTests {
         try store.close()
     }
 
+    @Test("Rows of a payment's size leave less than a fortieth of their pages unused")
+    mutating func waste() throws {
+        let rows = (100_000..<102_000).map {
+            row("\($0)", payload: Array(repeating: 1, count: 300 + number(below: 200)))
+        }
+        try store.write([batch(1, rows)])
+        let sql = "SELECT 1.0 * sum(unused) / sum(pgsize) FROM dbstat WHERE name = 'bundle'"
+        let share = try file { try Double.fetchOne($0, sql: sql) }
+        #expect(try #require(share) < 0.025)
+        try store.close()
+    }
+
     @Test("Stored bytes keep their form, and a damaged head is not believed")
     func golden() throws {
         let seal = bytes(hexadecimal: "0102030405060708 07000000000000c0")

@@ -190,11 +190,18 @@ struct BundleWriter: ~Copyable {
         return over <= 0 ? -over : Self.overflowByteCount - 1 - (over - 1) % Self.overflowByteCount
     }
 
+    /// Whether the record wastes so little of its pages that it may end here. A change rewrites the
+    /// whole bundle, so from the fourth page on a larger waste is the smaller cost.
+    private var isFilled: Bool {
+        let shareMax = byteCount > 3 * Self.overflowByteCount ? 8 : 64
+        return !isEmpty && shareMax * room <= byteCount
+    }
+
     /// False when the entry belongs into the next bundle: it needs a further page, and this one
     /// leaves little room. So long entries share several pages.
     mutating func add(_ entry: BundleEntry) -> Bool {
         let (head, before, start) = (entry.head, previous.bytes, bytes.count)
-        let (room, isFilled) = (room, !isEmpty && 8 * room <= byteCount)
+        let (room, isFilled) = (self.room, self.isFilled)
         let output = bytes.resize(to: start + head.count + head.count / 8)
         var (end, place) = (start, 0)
         while place < head.count {
