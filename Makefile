@@ -27,7 +27,8 @@ SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
 QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(BUILD_FLAGS) \
   -Xswiftc -assert-config -Xswiftc Release
 # The compiler is about a tenth faster with mimalloc, on huge pages.
-SWIFT_BUILD = LD_PRELOAD=libmimalloc.so.2 MIMALLOC_LARGE_OS_PAGES=1 $(SWIFT) build
+FAST_HEAP := LD_PRELOAD=libmimalloc.so.2 MIMALLOC_LARGE_OS_PAGES=1
+SWIFT_BUILD = $(FAST_HEAP) $(SWIFT) build
 # Another CC would make SwiftPM compile all C again, so all calls and clones use one copy of it.
 SWIFT = $(COMPILERS) swift
 COMPILERS = CC="$(shell install -D -C Packaging/clang "$(CLANG)" && echo "$(CLANG)")" \
@@ -270,8 +271,9 @@ model: system-long ## Explore every order of events, within larger bounds, and p
 	SUNNY_MODEL=1 $(SWIFT) test $(SWIFT_FLAGS) $(TEST_FLAGS) --no-parallel \
 	  --filter 'Explorer|Model'
 
-mutants: ## Plant known bugs in a copy of the sources, and see that each is found.
-	$(COMPILERS) python3 Tests/Mutants/run.py --scratch "$(abspath $(SUNNY_SCRATCH))/mutants" $(ARGS)
+mutants: build-packages ## Plant known bugs in a copy of the sources, and see that each is found.
+	$(FAST_HEAP) $(COMPILERS) python3 Tests/Mutants/run.py --flags="$(BUILD_FLAGS)" \
+	  --scratch "$(abspath $(SUNNY_SCRATCH))/mutants" $(ARGS)
 
 # One each for processes, connections, disks, the acquirer and an upgrade's restarts.
 PROXIED := leader-killed minority-partitioned disk-full acquirer-silent-mid-authorization \

@@ -1,6 +1,6 @@
 """Builds the sources with every bug planted and plays seeds and worlds until each is found.
 
-    python3 run.py --scratch DIR [--seconds N] [--gateway] [--bugs 1 7 12]
+    python3 run.py --scratch DIR [--seconds N] [--gateway] [--bugs 1 7 12] [--flags=FLAGS]
 
 The bugs of the gateway's shells need a program that takes minutes to build: they are played with
 --gateway, or when they are named.
@@ -45,7 +45,7 @@ def program_of(finder: str) -> str:
     return "gatewayMutants" if finder == plant.GATEWAY_FINDER else "mutants"
 
 
-def build(scratch: Path, programs) -> Path:
+def build(scratch: Path, programs, flags: list[str]) -> Path:
     """Builds the programs, and says where they are. The gateway's takes minutes, the first time."""
     package = scratch / "package"
     subprocess.run([sys.executable, str(HERE / "plant.py"), "--out", str(package)], check=True)
@@ -55,7 +55,7 @@ def build(scratch: Path, programs) -> Path:
             "build",
             "-c",
             "release",
-            *("-debug-info-format", "none", "-Xswiftc", "-gline-tables-only"),
+            *flags,
             "--scratch-path",
             str(scratch / "build"),
             "--product",
@@ -109,6 +109,7 @@ def main() -> int:
     parser.add_argument("--seconds", type=float, default=240)
     parser.add_argument("--gateway", action="store_true")
     parser.add_argument("--bugs", type=int, nargs="*")
+    parser.add_argument("--flags", type=str.split, default=[], help="for swift build")
     options = parser.parse_args()
     parts, errors = plant.read_bugs(HERE / "bugs")
     bugs = plant.first_parts(parts)
@@ -125,7 +126,8 @@ def main() -> int:
         print("\n".join(f"{bug.path.name}: nothing is called {bug.finds}" for bug in strange))
         return 1
     finders = sorted({finder_and_world(bug)[0] for bug in wanted})
-    programs = build(options.scratch.resolve(), sorted({program_of(finder) for finder in finders}))
+    names = sorted({program_of(finder) for finder in finders})
+    programs = build(options.scratch.resolve(), names, options.flags)
     missed = []
     # One bug for each core; an explorer takes about a gibibyte.
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
