@@ -35,6 +35,7 @@ EXPLORERS = [
 GATEWAY_EXPLORERS = [
     "Tests/PaymentsTests/PayerExplorer.swift",
     "Tests/PaymentsTests/PayerWalk.swift",
+    "Tests/PaymentsTests/WaitAudit.swift",
 ]
 GATEWAY_IMPORTS = ["Primitives", "Payments", "Connectors", "Clearing", GATEWAY_ROOM]
 

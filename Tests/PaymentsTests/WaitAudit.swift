@@ -60,7 +60,8 @@ struct WaitAudit {
             // A hold expires once its increment is answered.
             guard payment.openHold?.hasPendingIncrement != true else { return true }
             var traces = TraceAllocator(shard: 7, next: 1 << 20)
-            let context = DecisionContext(now: expires, link: wait.link, fees: Fixture.fees)
+            let fees = FeeSchedule(basisPoints: 290, fixedMinorUnits: 30)
+            let context = DecisionContext(now: expires, link: wait.link, fees: fees)
             return (try? payment.decide(.expire, in: context, traces: &traces).get())?.isEmpty
                 == false
         case .inherited: return payment.needsLeader
