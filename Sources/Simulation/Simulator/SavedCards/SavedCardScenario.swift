@@ -294,11 +294,22 @@ private final class SavedCardRun: @unchecked Sendable {
         return !open.isEmpty
     }
 
+    /// The payment may still succeed at the next link, so its outcome does not show this.
+    private static func misrouting(of payment: Payment) -> String? {
+        payment.attempts.first {
+            guard case .processor(let card)? = $0.method.instrument.card?.custody else {
+                return false
+            }
+            return card.link != $0.trace.link && $0.arrangement?.usesPage != true
+        }.map { "P1 \(payment.id) went to \($0.trace.link), which does not keep its card" }
+    }
+
     /// Only the books tell of a failed refund whose notification is lost, and close a window.
     private func paymentFaults() throws -> [String] {
         var found: [String] = []
         for _ in 0..<Self.moneyLookCountMax {
             let books = try GatewaySnapshot.read(gateway)
+            if let fault = books.payments.lazy.compactMap(Self.misrouting).first { return [fault] }
             let checks = ProcessorChecks(books, witness, losesNotices: losesNotices)
             if gateway.archive == nil {
                 let sold = book.orders.filter { $0.amount > 0 && $0.status == "succeeded" }
