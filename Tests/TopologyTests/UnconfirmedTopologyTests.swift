@@ -60,21 +60,6 @@ struct UnconfirmedTopologyTests {
         #expect(chosen == Self.known.topology.nodes)
     }
 
-    @Test("unapplied entries add nodes, and take no id and no name from known ones")
-    func foreseen() {
-        var later = Self.known
-        later.join("d1@d")
-        // The successor of a known node, under a new id.
-        later.join("b1@b", token: 8)
-        let known = Self.known.topology
-        let chosen = known.nodesToConnect(known.nodes, foreseen: later.topology.nodes)
-        #expect(chosen.map(\.name) == ["a1", "b1", "c1", "d1"])
-        #expect(chosen.map(\.id.rawValue) == [1, 2, 3, 4])
-        let departed = later.topology
-            .nodesToConnect(later.topology.nodes, foreseen: known.nodes)
-        #expect(departed == later.topology.nodes)
-    }
-
     @Test("a peer that invents a whole cluster does not crowd out those who are known")
     func crowd() {
         let invented = (1...Topology.nodeCountMax).map { "x\($0)@x" }.joined(separator: " ")

@@ -37,17 +37,4 @@ extension Topology {
         choose(nodes)
         return chosen
     }
-
-    /// Adds the nodes that unapplied log entries name, except those that have departed or share an
-    /// id or a name with one of `known`.
-    public func nodesToConnect(
-        _ known: [NodeRecord], foreseen: [NodeRecord]
-    ) -> [NodeRecord] {
-        var chosen = known
-        for record in foreseen where chosen.count < Self.nodeCountMax {
-            let isFree = !chosen.contains { $0.id == record.id || $0.name == record.name }
-            if isFree, departed(record.id) == nil { chosen.append(record) }
-        }
-        return chosen
-    }
 }

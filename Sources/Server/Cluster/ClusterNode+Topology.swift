@@ -7,8 +7,7 @@ public import Topology
 //   own replica of the meta group ──▶ confirmed ──▶ where groups shall be, and who leads them
 //                                         │
 //   a peer that knows a newer one ──▶ heard, until the own replica has it ──▶ peers to connect to
-//                                                                             and to ask
-//   the own log, when it starts ────▶ foreseen, until a read barrier ───────▶ peers to connect to
+//   the own log, when it starts ────▶ the same                                and to ask
 //
 // A peer should tell only committed topologies, but cannot prove it. Such a topology therefore only
 // adds connections, and decides nothing: no connected peer is dropped for it. A read barrier of the
@@ -87,14 +86,13 @@ extension ClusterNode {
         updatePeers()
     }
 
-    /// Also connects to nodes named in unapplied entries; true when there are any. Such an entry
-    /// may never be committed, so it has no other effect. Empty once the replica is up to date.
-    func foresee(_ nodes: [NodeRecord]) -> Bool {
-        let added = nodes.filter { currentMembers[$0.id] == nil }
-        guard added != foreseenNodes else { return !added.isEmpty }
-        foreseenNodes = added
+    /// Connects to the nodes of a committed topology that the own log has, and has not applied.
+    func foresee(_ topology: Topology) {
+        guard topology.epoch > currentTopology.epoch, topology[seat.member] != nil,
+            topology.founding?.checksum == foundingChecksum
+        else { return }
+        currentTopology = topology
         updatePeers()
-        return !added.isEmpty
     }
 
     /// Connects to the nodes of a newer topology that a peer has told.
@@ -116,12 +114,11 @@ extension ClusterNode {
     func updatePeers() {
         let connected = connections?.onLoop { Set($0.connected) } ?? []
         let isFounded = ownTopology.isFounded || currentTopology.isFounded
-        let known =
+        let nodes =
             isFounded
             ? ownTopology.nodesToConnect(told: currentTopology) {
                 $0 == seat.member || connected.contains($0)
             } : seat.nodes
-        let nodes = ownTopology.nodesToConnect(known, foreseen: foreseenNodes)
         let isSame = nodes.elementsEqual(memberRecords) {
             $0.id == $1.id && $0.profile == $1.profile
         }

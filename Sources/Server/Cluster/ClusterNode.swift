@@ -34,8 +34,6 @@ public actor ClusterNode: LoopActor {
     /// The newest version that this node has seen in use. It never falls, and after a start the own
     /// replica of the meta group may not have it yet.
     private(set) var provenVersion = ClusterVersion.first
-    /// Nodes that are named in unapplied entries (`foresee`).
-    var foreseenNodes: [NodeRecord] = []
     /// Groups that this topology has settled on other nodes.
     var foreignGroups: Set<GroupID> = []
     /// Peers that say that this node was removed.

@@ -82,6 +82,9 @@ extension ShardHost {
         raft.entries(from: appliedIndex + 1, through: raft.lastIndex)
     }
 
+    /// The newest in the log.
+    var configuration: Raft.Configuration { raft.configuration }
+
     /// Asks a peer to take over the leadership. This takes a round trip and a sync; `knownLeader`
     /// changes when it is done. Nil when the transfer has started.
     public func transfer(to target: MemberID) -> TransferRefusal? {

@@ -1,5 +1,6 @@
 public import Environment
 public import Primitives
+import Raft
 import StateStore
 public import Topology
 
@@ -126,30 +127,21 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         wakeWaiters()
     }
 
-    /// Connects to the nodes that are named in the log, even if their admission may not be
-    /// committed: after a power loss the state may be older than the log, and only those nodes
-    /// could tell this one what was committed.
+    /// After a power loss the state may be older than the log. The nodes that have joined since may
+    /// then be the only ones that could tell this one what was committed.
     private func foresee() async {
         var topology = await current()
+        var committed = topology
+        let configuration = await host.configuration
         for entry in await host.unappliedEntries where entry.kind == .command {
             // An entry that does not fit was decided on another state.
-            guard let change = try? TopologyChange(encoded: entry.payload) else { continue }
-            _ = topology.apply(change)
+            guard let change = try? TopologyChange(encoded: entry.payload), topology.apply(change),
+                case .joined(let record) = change.event
+            else { continue }
+            // The group takes a node in only after its admission is committed.
+            if configuration.contains(record.id) { committed = topology }
         }
-        let foreseen = topology.nodes
-        guard node.onLoop({ $0.foresee(foreseen) }) else { return }
-        _ = Task { await self.endForesight() }
-    }
-
-    /// The replica is up to date, and has all committed ones.
-    private func endForesight() async {
-        while !isStopped {
-            await loop.sleep(for: Self.restInterval)
-            guard await host.readBarrier() else { continue }
-            await adoptStored()
-            _ = node.onLoop { $0.foresee([]) }
-            return
-        }
+        await node.foresee(committed)
     }
 
     // MARK: Events of the group
