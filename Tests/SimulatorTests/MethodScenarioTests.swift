@@ -20,8 +20,8 @@ import Testing
     }
 
     @Test(
-        "lost notices of Adyen, and statements out of order, lose no money", .tags(.long),
-        arguments: [26, 65, 221, 406])
+        "lost notices and refunds, and statements out of order, lose no money", .tags(.long),
+        arguments: [26, 65, 221, 406, 631_288, 631_555])
     func rare(seed: UInt64) throws {
         #expect(try MethodScenario.run(seed: seed).violations == [])
     }

@@ -69,8 +69,9 @@ struct MethodChecks {
     func unsettledMethods(at link: String) -> [Instrument.Kind] {
         books.payments.compactMap { payment in
             payment.attempts.first {
-                $0.trace.link == link
-                    && (fault($0, payment) != nil || $0.creditID != nil && isWaiting(payment))
+                let hasMoney = $0.creditID != nil || payment.surpluses.contains(where: \.isHeld)
+                return $0.trace.link == link
+                    && (fault($0, payment) != nil || hasMoney && isWaiting(payment))
             }?.method.instrument.kind
         }
     }

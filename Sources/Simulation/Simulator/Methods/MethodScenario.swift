@@ -13,7 +13,8 @@ import Vault
 /// Some seeded days of a shop on three nodes, whose payers send money by regional methods.
 ///
 ///     orders, payers, refunds and faults ─▶ all is mended ─▶ days pass until both sides agree
-///     ─▶ the merchant is paid out ─▶ payers claim debits back ─▶ days pass again ─▶ the balance
+///     ─▶ the merchant is paid out ─▶ payers claim debits back ─▶ days pass again
+///     ─▶ an operator fails the lost refunds ─▶ the balance
 public enum MethodScenario {
     public static func run(seed: UInt64, onTraceLine: (@Sendable (String) -> Void)? = nil) throws
         -> MoneyScenario.Verdict
@@ -99,7 +100,11 @@ private final class MethodRun: @unchecked Sendable {
         var checks = try passDaysUntilAgreed()
         if checks.violations.isEmpty { checks = try reclaimAfterPayout(checks) }
         var found = checks.violations
-        if found.isEmpty { found = try balanceFaults(checks) + breaks(checks) }
+        if found.isEmpty { found = try breaks(checks) }
+        if found.isEmpty {
+            checks = try failUnconfirmedRefunds(checks)
+            found = try checks.violations + balanceFaults(checks)
+        }
         return MoneyScenario.Verdict(
             traceHash: world.traceHash,
             counts: Dictionary(
@@ -263,6 +268,21 @@ private final class MethodRun: @unchecked Sendable {
             cases += repeatElement("reclaimed_after_payout", count: counts[1] - counts[0])
         }
         return after
+    }
+
+    /// An operator ends the refunds that a processor lacks. Until then each holds its amount back,
+    /// also from a dispute.
+    private func failUnconfirmedRefunds(_ before: MethodChecks) throws -> MethodChecks {
+        let ids = before.books.payments.flatMap { payment in
+            payment.refunds.filter { before.isReported($0, payment) }
+                .map { "\(payment.id):unconfirmed-\($0.number)" }
+        }
+        for id in ids {
+            _ = try desk.operate {
+                [.break(try await MoneyOperations($0).end(id, .fail, note: "they have none"))]
+            }
+        }
+        return ids.isEmpty ? before : try rest()
     }
 
     /// The merchant's balance by currency.
