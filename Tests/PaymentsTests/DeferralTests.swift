@@ -94,7 +94,11 @@ extension ConfirmationContext {
         while down.payment.isDeferred, case let number = down.payment.attempts.count {
             down.now = down.payment.deferredUntil ?? down.now
             down = down.after(.sendDeferred, .notSent(.authorization(attempt: number)))
+            if down.payment.attempts.count == number { break }
         }
+        // A turn leaves the end to `expire`, which a restored shard may hold back.
+        #expect(down.payment.isDeferred)
+        down = down.after(.expire)
         #expect(down.payment.status == .requiresPaymentMethod(lastFailure: .deferral(.expired)))
     }
 

@@ -97,10 +97,8 @@ extension Payment {
     private func decideSend(
         _ law: AppliedLaw?, _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
-        guard isDeferred, let deferral else { return .success([]) }
-        guard context.now < deferral.expires else {
-            return .success(decideExpire(context, &traces))
-        }
+        // Only `expire` ends its age, as a restored shard first looks for its charge.
+        guard isDeferred, let deferral, context.now < deferral.expires else { return .success([]) }
         guard areReversalsDone else { return .success([]) }
         guard attempts.count < PartID.countMax else { return .failure(.attemptsExhausted) }
         guard let link = context.link else { return .failure(.noLinkAvailable) }

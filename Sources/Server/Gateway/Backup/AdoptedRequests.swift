@@ -83,6 +83,12 @@ package struct AdoptedRequests {
         return digest("\(owner) \(amount.minorUnits) \(amount.currency.code) \(lastFour)")
     }
 
+    /// The same for all amounts: a host's line has only the captured part of a lost hold.
+    static func likeness(ofAnyPartOf payment: Payment, _ lastFour: String) -> String {
+        let owner = objectOwner(payment.merchant, isLive: payment.isLive)
+        return digest("\(owner) part \(payment.terms.amount.currency.code) \(lastFour)")
+    }
+
     /// The ids of rows are not sealed.
     static func digest(_ text: String) -> String {
         let bytes = sha256Digest(of: Array(text.utf8)).prefix(20)

@@ -44,9 +44,13 @@ package struct AdoptionClerk {
     /// All facts of an adopted attempt.
     package func facts(of lost: LostPayment) -> [ShardEvent] {
         let (payment, events) = (lost.clearing.payment, lost.clearing.events)
-        return facts(
+        let all = facts(
             of: (payment, events), creation: lost.creation, method: lost.method,
             namesake: lost.namesake)
+        guard let attempt = payment.attempts.last, attempt.arrangement == nil else { return all }
+        let digits = attempt.method.instrument.lastFour
+        let part = AdoptedRequests.likeness(ofAnyPartOf: payment, digits)
+        return all + [.backup(.adopted(request: part, payment.id))]
     }
 
     /// - Parameter method: a card that has no row yet.

@@ -70,32 +70,46 @@ struct DeferralSteps {
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
         // One from after the opening may repeat a request that the original has charged.
-        if !shard.wasRestored(after: deferral.stamp), !shard.wasRestoredLately {
+        let oldestKey = deferral.stamp.advanced(
+            byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
+        if !shard.wasRestored(after: oldestKey) {
             if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
         }
         if shard.doubtsDeferral(from: deferral.stamp, of: payment.mode) {
             return .deferral(.extend)
         }
-        return await awaitsOperator(payment, deferral) ? .deferral(.extend) : .expire
+        // A hold that is sent is compared by its capture, which an expired one never gets.
+        let waits = await awaitsOperator(
+            payment, deferral, orPart: payment.terms.capture == .manual)
+        return waits ? .deferral(.extend) : .expire
     }
 
     /// Opens a break where a charge that was adopted without its payment may be this deferral's.
     /// An operator's word that the shop has not canceled it does not answer that.
-    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+    ///
+    /// - Parameter orPart: whether a host's charge of any amount counts.
+    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral, orPart: Bool = false)
+        async -> Bool
+    {
         let id = HeldOrder.deferral(payment.id).breakID
         let held = await shard.replica.clearingBreak(id)
         if let held, held.twin != nil { return held.resolution == nil }
         // A processor's books have no digits of the card, which adoption fills with zeros.
-        for digits in [deferral.method.instrument.lastFour, "0000"] {
-            let likeness = AdoptedRequests.likeness(of: payment, digits)
+        let cards = [deferral.method.instrument.lastFour, "0000"]
+        let whole = cards.map { AdoptedRequests.likeness(of: payment, $0) }
+        let parts = orPart ? cards.map { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) } : []
+        for likeness in whole + parts {
             guard let other = await AdoptedRequests(shard: shard).find(likeness),
                 let adopted = await shard.replica.payment(other), adopted.deferral == nil,
                 let link = adopted.attempts.last?.trace.link
             else { continue }
+            let reason =
+                whole.contains(likeness)
+                ? "the adopted payment \(other) may be its charge"
+                : "an adopted payment of another amount, such as \(other), may be its capture"
             var found = ClearingBreak(
                 id: id, kind: .unproven, source: link, subject: "\(payment.id)",
-                detail: "it waits, as the adopted payment \(other) may be its charge",
-                since: shard.clock.now(isLive: payment.isLive))
+                detail: "it waits, as \(reason)", since: shard.clock.now(isLive: payment.isLive))
             found.twin = other
             _ = await shard.proposeCertainly([.stored([.break(found)])])
             return true
