@@ -388,6 +388,28 @@ private struct Copy {
         }
     }
 
+    @Test(
+        "a lost credit that has gone back whole may have been late, and costs no fee",
+        arguments: [(1000, 0), (400, 59)] as [(Int64, Int64)])
+    func returnedCredit(refunded: Int64, fee: Int64) throws {
+        let id = Fixture.stem.text
+        let tail = "\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
+        let lines = [(BookLine.Kind.capture, "K", 1000), (.refund, "M", -refunded)].map {
+            BookLine(
+                $0, reference: ProcessorReference("00700000000K00000000\($1)\(tail)"),
+                net: BookAmount($2, "usd"), attemptID: "E1")
+        }
+        let source = BookSource(link: "east", merchant: nil)
+        let record = try #require(ProcessorRecord.all(in: lines, of: source).first)
+        var lost = try LostPayment(
+            record, of: Copy.owner, beside: [], at: Fixture.start, in: Walk().context,
+            random: SeededSource(seed: 1))
+        try lost.adopt(record)
+        let payment = lost.clearing.payment
+        #expect(payment.amountReceived == 1000 && payment.amountRefunded == refunded)
+        #expect(payment.attempts[0].hold?.captures.map(\.fee) == [fee])
+    }
+
     /// Adopts a processor's charge of 1000 whose reference names the payment.
     private func adopted(beside known: Payment, keysEnd: Timestamp? = nil) throws -> Payment {
         let id = Fixture.stem.text

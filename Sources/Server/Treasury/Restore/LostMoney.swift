@@ -68,9 +68,12 @@ struct LostMoney {
 
     /// Adopts the unknown payments of a processor's lines.
     func adoptUnknown(in lines: [BookLine], of source: BookSource) async throws(LineFault) {
-        let captures = lines.filter { $0.kind == .capture }
-        for record in ProcessorRecord.all(in: captures, of: source) {
-            try await adoptUnknown(record)
+        for whole in ProcessorRecord.all(in: lines, of: source) {
+            // Refunds are left to their lines, unless they decide the fee.
+            let own = whole.lines.filter { $0.kind == .capture || whole.isReturned }
+            for record in ProcessorRecord.all(in: own, of: source) {
+                try await adoptUnknown(record)
+            }
         }
     }
 

@@ -71,8 +71,17 @@ struct PaymentComparison {
         // Where the sides differ for a cause, the fees are those of what the merchant was shown.
         let billed = payment.isPaidToMerchant ? Sums() : mayDiffer ? ours : journaled
         let loss = min(billed.disputed, max(0, unsent - explained))
-        return min(billed.captured, MoneyChecks.fees.fixedMinorUnits)
+        return (isReturnedWithoutFee ? 0 : min(billed.captured, MoneyChecks.fees.fixedMinorUnits))
             + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) - loss
+    }
+
+    /// Whether a copy has adopted it as money that went back whole, which may have been a surplus.
+    var isReturnedWithoutFee: Bool {
+        guard let attempt = payment.attempts.last, let capture = attempt.hold?.captures.first,
+            attempt.isRegional || attempt.method.instrument.lastFour == "0000"
+        else { return false }
+        return capture.fee == 0 && payment.refunds.map(\.amount) == [capture.amount]
+            && payment.refunds[0].reason != .duplicate
     }
 
     /// The refunds that wait behind another message, and so have certainly moved nothing.

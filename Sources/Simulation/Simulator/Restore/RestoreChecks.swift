@@ -30,7 +30,7 @@ struct RestoreChecks {
         let closed = payments.filter { $0.theirs.contains { $0.count(.cancel) > 0 } }
         let late =
             closed.flatMap(\.payment.surpluses).map(\.credit.id)
-            + closed.filter(wasRefundedByTheOriginal).flatMap(\.theirs).map(\.id)
+            + closed.filter(\.isReturnedWithoutFee).flatMap(\.theirs).map(\.id)
         let charges = money.journaled.filter {
             $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
                 && !(late.contains($0.id) && $0.refunded == $0.captured)
@@ -63,26 +63,8 @@ struct RestoreChecks {
         if Set(refunds).count < refunds.count { return "P2 refunded twice" }
         let shown = payments.flatMap(\.theirs).map(\.id)
         if !charges.allSatisfy({ shown.contains($0.id) }) { return "P1 no payment has the charge" }
-        let isMisreported = payments.contains {
-            isFailedByGuess($0) && !isUnheardRetry($0, of: charges)
-                && !isUnsentRetry($0, of: order, charges)
-        }
-        return isMisreported ? "P1 paid, and shown as failed" : nil
-    }
-
-    /// The copy adopts a late credit of the window as a charge, and its return as a refund.
-    private func wasRefundedByTheOriginal(_ one: PaymentComparison) -> Bool {
-        one.payment.terms.metadata.contains { $0.key == "sunny_adopted" }
-            && one.payment.refunds.allSatisfy { $0.reason != .duplicate }
-    }
-
-    /// Whether a retry was never sent, and the host has captured a part of the lost hold. Its line
-    /// has only that part, so not even the amount links the two.
-    private func isUnsentRetry(
-        _ one: PaymentComparison, of order: OrderBook.Order, _ charges: [JournaledPayment]
-    ) -> Bool {
-        one.payment.attempts.isEmpty && order.payments.first != "\(one.payment.id)"
-            && charges.allSatisfy { $0.kind == nil && $0.captured < order.amount }
+        return payments.contains { isFailedByGuess($0) && !isUnheardRetry($0, of: charges) }
+            ? "P1 paid, and shown as failed" : nil
     }
 
     /// Whether a payment began after a host had made the lost charges, and reached no counterpart.
