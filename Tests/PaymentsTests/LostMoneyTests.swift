@@ -390,8 +390,8 @@ private struct Copy {
 
     @Test(
         "a lost credit that has gone back whole may have been late, and costs no fee",
-        arguments: [(1000, 0), (400, 59)] as [(Int64, Int64)])
-    func returnedCredit(refunded: Int64, fee: Int64) throws {
+        arguments: [(1000, 59), (400, nil)] as [(Int64, Int64?)])
+    func returnedCredit(refunded: Int64, fee: Int64?) throws {
         let id = Fixture.stem.text
         let tail = "\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
         let lines = [(BookLine.Kind.capture, "K", 1000), (.refund, "M", -refunded)].map {
@@ -407,7 +407,9 @@ private struct Copy {
         try lost.adopt(record)
         let payment = lost.clearing.payment
         #expect(payment.amountReceived == 1000 && payment.amountRefunded == refunded)
-        #expect(payment.attempts[0].hold?.captures.map(\.fee) == [fee])
+        let back = Adjustment(feeOf: payment, after: lost.clearing.events, opening: nil)
+        #expect(back?.ledger.first?.merchantNet == fee)
+        #expect(Adjustment(feeOf: payment, after: [], opening: Fixture.start) == nil)
     }
 
     /// Adopts a processor's charge of 1000 whose reference names the payment.

@@ -40,9 +40,6 @@ public struct ProcessorRecord: Hashable, Sendable {
         return captures.first { $0.gross == kept?.gross }
     }
 
-    /// Whether all of its money has gone back in one refund.
-    public var isReturned: Bool { capture.map(isReturned) ?? false }
-
     private func isReturned(_ credit: BookLine) -> Bool {
         lines.contains { $0.attemptID == credit.attemptID && $0.gross.units == -credit.gross.units }
     }
@@ -88,9 +85,6 @@ public struct ProcessorRecord: Hashable, Sendable {
         -> (payment: Payment, events: [PaymentEvent])
     {
         var context = given
-        if mayBeSurplus(of: restored) {
-            context = given.at(given.now, fees: FeeSchedule(basisPoints: 0, fixedMinorUnits: 0))
-        }
         context.arrangement = Arrangement(payee: source.merchant == nil ? .gateway : .merchant)
         if given.clusterVersion.supports(.derivedKeys) {
             context.arrangement?.naming = reference.naming(in: restored.id)
@@ -169,15 +163,6 @@ public struct ProcessorRecord: Hashable, Sendable {
             }
         }
         return (payment, clearing.events)
-    }
-
-    /// No record tells a surplus that the original has sent back, which costs the merchant nothing,
-    /// from a refunded payment. Cards have no surpluses, but an adopted method is unknown.
-    private func mayBeSurplus(of payment: Payment) -> Bool {
-        guard isReturned, let method = payment.attempts.last?.method ?? payment.method else {
-            return false
-        }
-        return method.instrument.kind.rules != nil || method.instrument.lastFour == "0000"
     }
 
     /// Refunds without our reference come last, so that none is taken for one that has its line.

@@ -118,12 +118,10 @@ public struct LostPayment: Sendable {
 
 extension DecisionContext {
     /// The same at the time of a lost act.
-    public func at(_ time: Timestamp, link: String? = nil, fees: FeeSchedule? = nil)
-        -> DecisionContext
-    {
+    public func at(_ time: Timestamp, link other: String? = nil) -> DecisionContext {
         var then = DecisionContext(
-            now: time, link: link ?? self.link, fees: fees ?? self.fees, offer: offer,
-            currencies: currencies, clusterVersion: clusterVersion)
+            now: time, link: other ?? link, fees: fees, offer: offer, currencies: currencies,
+            clusterVersion: clusterVersion)
         then.converter = converter
         return then
     }

@@ -1,7 +1,7 @@
 public import Primitives
 
-/// The ledger entries with which an operator ends a break. It never changes. From version 20 of the
-/// cluster on.
+/// The ledger entries with which an operator ends a break, or a restored cluster gives a fee back.
+/// It never changes. From version 20 of the cluster on.
 public struct Adjustment: Hashable, Sendable {
     public let stem: IdentifierStem
     /// The operators, where it concerns no merchant.

@@ -75,7 +75,17 @@ package struct AdoptionClerk {
         {
             facts += WatchedCharge(payment, .lost, namesake: namesake).facts(of: payment)
         }
-        return facts + requests(behind: events, of: payment)
+        return facts + requests(behind: events, of: payment) + fee(of: payment, after: events)
+    }
+
+    /// The fact that gives the fee of a returned credit back.
+    package func fee(of payment: Payment, after events: [PaymentEvent], opening: Timestamp? = nil)
+        -> [ShardEvent]
+    {
+        guard shard.host.clusterVersion.supports(.breakActions),
+            let fee = Adjustment(feeOf: payment, after: events, opening: opening)
+        else { return [] }
+        return [.recordChanged(.money(.adjustment(fee)), told: nil)]
     }
 
     /// The rows by which the repetitions of adopted requests are refused.

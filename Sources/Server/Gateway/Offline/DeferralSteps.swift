@@ -75,46 +75,62 @@ struct DeferralSteps {
         if !shard.wasRestored(after: oldestKey) {
             if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
         }
-        if shard.doubtsDeferral(from: deferral.stamp, of: payment.mode) {
-            return .deferral(.extend)
-        }
-        // A hold that is sent is compared by its capture, which an expired one never gets.
-        let waits = await awaitsOperator(
-            payment, deferral, orPart: payment.terms.capture == .manual)
-        return waits ? .deferral(.extend) : .expire
+        if shard.doubtsDeferral(from: oldestKey, of: payment.mode) { return .deferral(.extend) }
+        if await awaitsOperator(payment, deferral) { return .deferral(.extend) }
+        return await holdsForPart(payment, deferral) ? .deferral(.extend) : .expire
     }
 
     /// Opens a break where a charge that was adopted without its payment may be this deferral's.
     /// An operator's word that the shop has not canceled it does not answer that.
-    ///
-    /// - Parameter orPart: whether a host's charge of any amount counts.
-    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral, orPart: Bool = false)
-        async -> Bool
-    {
-        let id = HeldOrder.deferral(payment.id).breakID
-        let held = await shard.replica.clearingBreak(id)
+    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+        let held = await shard.replica.clearingBreak(HeldOrder.deferral(payment.id).breakID)
         if let held, held.twin != nil { return held.resolution == nil }
+        guard
+            let twin = await adopted(like: deferral, { AdoptedRequests.likeness(of: payment, $0) })
+        else { return held != nil && held?.resolution == nil }
+        let detail = "it waits, as the adopted payment \(twin.id) may be its charge"
+        await hold(payment, at: twin.link, detail, twin: twin.id)
+        return true
+    }
+
+    /// Opens a break, once, where a host's lost charge may be a part of this hold. One that is sent
+    /// needs none, as its capture is compared with the lost ones.
+    private func holdsForPart(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+        let detail = "it waits, as an adopted payment of another amount may be its capture"
+        guard payment.terms.capture == .manual,
+            case let held = await shard.replica.clearingBreak(
+                HeldOrder.deferral(payment.id).breakID),
+            held?.twin == nil, held?.detail != detail,
+            let other = await adopted(
+                like: deferral, { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) })
+        else { return false }
+        await hold(payment, at: other.link, detail, twin: nil)
+        return true
+    }
+
+    /// - Parameter likeness: for a card's last four digits.
+    private func adopted(like deferral: Deferral, _ likeness: (String) -> String) async
+        -> (id: PaymentID, link: String)?
+    {
         // A processor's books have no digits of the card, which adoption fills with zeros.
-        let cards = [deferral.method.instrument.lastFour, "0000"]
-        let whole = cards.map { AdoptedRequests.likeness(of: payment, $0) }
-        let parts = orPart ? cards.map { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) } : []
-        for likeness in whole + parts {
-            guard let other = await AdoptedRequests(shard: shard).find(likeness),
+        for digits in [deferral.method.instrument.lastFour, "0000"] {
+            guard let other = await AdoptedRequests(shard: shard).find(likeness(digits)),
                 let adopted = await shard.replica.payment(other), adopted.deferral == nil,
                 let link = adopted.attempts.last?.trace.link
             else { continue }
-            let reason =
-                whole.contains(likeness)
-                ? "the adopted payment \(other) may be its charge"
-                : "an adopted payment of another amount, such as \(other), may be its capture"
-            var found = ClearingBreak(
-                id: id, kind: .unproven, source: link, subject: "\(payment.id)",
-                detail: "it waits, as \(reason)", since: shard.clock.now(isLive: payment.isLive))
-            found.twin = other
-            _ = await shard.proposeCertainly([.stored([.break(found)])])
-            return true
+            return (other, link)
         }
-        return held != nil && held?.resolution == nil
+        return nil
+    }
+
+    private func hold(_ payment: Payment, at link: String, _ detail: String, twin: PaymentID?) async
+    {
+        var found = ClearingBreak(
+            id: HeldOrder.deferral(payment.id).breakID, kind: .unproven, source: link,
+            subject: "\(payment.id)", detail: detail, since: shard.clock.now(isLive: payment.isLive)
+        )
+        found.twin = twin
+        _ = await shard.proposeCertainly([.stored([.break(found)])])
     }
 
     /// The command for a deferred payment whose turn has come; nil while it has to wait on.
@@ -127,6 +143,8 @@ struct DeferralSteps {
         } else if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
             guard shard.onLoop({ $0.hasReplayed }) else { return .deferral(.end(.restored)) }
             if await awaitsOperator(payment, deferral) { return nil }
+        } else if await shard.holds(.deferral(payment.id)) {
+            return nil
         }
         // A rule may have come into force while it waited.
         do throws(Refusal) {

@@ -68,12 +68,9 @@ struct LostMoney {
 
     /// Adopts the unknown payments of a processor's lines.
     func adoptUnknown(in lines: [BookLine], of source: BookSource) async throws(LineFault) {
-        for whole in ProcessorRecord.all(in: lines, of: source) {
-            // Refunds are left to their lines, unless they decide the fee.
-            let own = whole.lines.filter { $0.kind == .capture || whole.isReturned }
-            for record in ProcessorRecord.all(in: own, of: source) {
-                try await adoptUnknown(record)
-            }
+        let captures = lines.filter { $0.kind == .capture }
+        for record in ProcessorRecord.all(in: captures, of: source) {
+            try await adoptUnknown(record)
         }
     }
 
@@ -392,7 +389,10 @@ struct LostMoney {
         var facts = clerk.facts(of: lost)
         facts += await AdoptedCharges(shard).listing(facts)
         if lost.creation == nil, let actor {
+            // Both lists have the fee that goes back.
+            let fee = clerk.fee(of: lost.clearing.payment, after: lost.clearing.events)
             facts += await Bookkeeper(treasury: treasury).consequences(of: [(actor, lost.clearing)])
+                .filter { !fee.contains($0) }
         }
         skipTraces(of: lost.clearing.payment)
         guard await shard.proposeCertainly(facts) else { throw .tooEarly }
@@ -416,6 +416,7 @@ struct LostMoney {
         guard let attempt = payment.attempts.last, attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
+        facts += clerk.fee(of: payment, after: clearing.events, opening: doubt.firstEnd)
         facts += clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)

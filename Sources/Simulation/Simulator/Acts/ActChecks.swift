@@ -23,7 +23,7 @@ struct ActChecks {
     init(
         _ books: GatewaySnapshot, breaks: [ClearingBreak], held: Int64,
         _ processors: [WorldProcessor], host: [ClearingLine], bank: [ClearingLine],
-        losesNotices: Bool
+        losesNotices: Bool, isRestored: Bool
     ) {
         (self.books, self.breaks, self.held, self.processors) = (books, breaks, held, processors)
         let journaled =
@@ -36,7 +36,8 @@ struct ActChecks {
             return PaymentComparison(
                 payment: payment,
                 theirs: payment.attempts.flatMap { attempts[$0.trace.reference] ?? [] },
-                breaks: breaks.filter { $0.subject == id }, losesNotices: losesNotices)
+                breaks: breaks.filter { $0.subject == id }, losesNotices: losesNotices,
+                isRestored: isRestored)
         }
         fromHost = host.reduce(0) { $1.kind == .fee ? $0 : $0 + $1.settledAmount }
         paidOut = bank.acceptedPayouts.reduce(0) { $0 + $1.amount }

@@ -141,7 +141,9 @@ final class Counterparts {
         return breaks
     }
 
-    func check(_ shops: [ShopClient], losesNotices: Bool) throws -> ActChecks {
+    func check(_ shops: [ShopClient], losesNotices: Bool, isRestored: Bool = false) throws
+        -> ActChecks
+    {
         let breaks = try openBreaks()
         var held: Int64 = 0
         for shop in shops {
@@ -154,6 +156,6 @@ final class Counterparts {
             books, breaks: breaks, held: held, processors,
 
             host: try gateway.acquirerJournal.files.files().flatMap(\.lines), bank: try bankLines(),
-            losesNotices: losesNotices)
+            losesNotices: losesNotices, isRestored: isRestored)
     }
 }

@@ -42,6 +42,7 @@ struct PaymentComparison {
     let theirs: [JournaledPayment]
     let breaks: [ClearingBreak]
     let losesNotices: Bool
+    let isRestored: Bool
 
     private var ours: Sums {
         Sums(
@@ -71,16 +72,16 @@ struct PaymentComparison {
         // Where the sides differ for a cause, the fees are those of what the merchant was shown.
         let billed = payment.isPaidToMerchant ? Sums() : mayDiffer ? ours : journaled
         let loss = min(billed.disputed, max(0, unsent - explained))
-        return (isReturnedWithoutFee ? 0 : min(billed.captured, MoneyChecks.fees.fixedMinorUnits))
+        return (isReturnedCredit ? 0 : min(billed.captured, MoneyChecks.fees.fixedMinorUnits))
             + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) - loss
     }
 
-    /// Whether a copy has adopted it as money that went back whole, which may have been a surplus.
-    var isReturnedWithoutFee: Bool {
-        guard let attempt = payment.attempts.last, let capture = attempt.hold?.captures.first,
+    /// Whether a copy has adopted money that went back whole. Like a surplus, it has no fee.
+    var isReturnedCredit: Bool {
+        guard isRestored, let attempt = payment.attempts.last, attempt.arrangement != nil,
             attempt.isRegional || attempt.method.instrument.lastFour == "0000"
         else { return false }
-        return capture.fee == 0 && payment.refunds.map(\.amount) == [capture.amount]
+        return payment.refunds.map(\.amount) == [payment.amountReceived]
             && payment.refunds[0].reason != .duplicate
     }
 

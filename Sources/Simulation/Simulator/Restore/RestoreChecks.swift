@@ -30,7 +30,7 @@ struct RestoreChecks {
         let closed = payments.filter { $0.theirs.contains { $0.count(.cancel) > 0 } }
         let late =
             closed.flatMap(\.payment.surpluses).map(\.credit.id)
-            + closed.filter(\.isReturnedWithoutFee).flatMap(\.theirs).map(\.id)
+            + closed.filter(\.isReturnedCredit).flatMap(\.theirs).map(\.id)
         let charges = money.journaled.filter {
             $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
                 && !(late.contains($0.id) && $0.refunded == $0.captured)

@@ -87,7 +87,8 @@ final class RestoreOperator {
             case nil: false
             }
         if isFailed {
-            return try end(id, .fail, as: "held_order_failed")
+            let isPart = found.detail.contains("of another amount")
+            return try end(id, .fail, as: isPart ? "retry_of_part_failed" : "held_order_failed")
         }
         guard try HeldOrder(breakID: id) != nil || commands.contains(.resend) && isUnknown(found)
         else { return nil }

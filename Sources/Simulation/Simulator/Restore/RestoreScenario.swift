@@ -382,7 +382,7 @@ final class RestoreRun: @unchecked Sendable {
     }
 
     private func check() throws -> [String] {
-        let money = try others.check(shops.map(\.client), losesNotices: false)
+        let money = try others.check(shops.map(\.client), losesNotices: false, isRestored: true)
         let payments = money.payments.map(\.payment)
         let seen = [
             (
@@ -391,6 +391,7 @@ final class RestoreRun: @unchecked Sendable {
             ),
             ("refund_adopted", payments.contains { $0.refunds.contains(where: \.isAdopted) }),
             ("deferred", payments.contains { $0.offline != nil && $0.offline?.device == nil }),
+            ("fee_returned", money.payments.contains(where: \.isReturnedCredit)),
             ("archived_first", archivesFirst),
             (
                 "debit_recognized",
