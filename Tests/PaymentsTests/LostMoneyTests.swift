@@ -407,9 +407,10 @@ private struct Copy {
         try lost.adopt(record)
         let payment = lost.clearing.payment
         #expect(payment.amountReceived == 1000 && payment.amountRefunded == refunded)
-        let back = Adjustment(feeOf: payment, after: lost.clearing.events, opening: nil)
-        #expect(back?.ledger.first?.merchantNet == fee)
-        #expect(Adjustment(feeOf: payment, after: [], opening: Fixture.start) == nil)
+        let back = [lost.clearing.events, []].map {
+            Adjustment(feeOf: payment, after: $0, lostFrom: nil, random: SeededSource(seed: 1))
+        }
+        #expect(back.map { $0?.ledger.first?.merchantNet } == [fee, nil])
     }
 
     /// Adopts a processor's charge of 1000 whose reference names the payment.

@@ -102,6 +102,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await NoticeKeeper(treasury: self).take(notice, at: place, isOwn: isOwn)
     }
 
+    package func mayHaveLine(of payment: Payment) async -> Bool {
+        await HeldOrderDesk(treasury: self).mayHaveLine(of: payment)
+    }
+
     package func adopt(lost notice: ProcessorNotice, from source: BookSource) async -> Bool {
         await inLane { await LostMoney(treasury: $0).adopt(notice, from: source) }
     }

@@ -5,8 +5,11 @@ extension Adjustment {
     /// Gives the fee back when events adopt the refund of all of a credit that a restore has lost.
     /// No record tells that from a surplus which the original has sent back, and which has no fee.
     ///
-    /// - Parameter opening: of the copy; nil while it is closed.
-    public init?(feeOf payment: Payment, after events: [PaymentEvent], opening: Timestamp?) {
+    /// - Parameter start: of the window of doubt, by the mode's clock; nil in a closed copy.
+    public init?(
+        feeOf payment: Payment, after events: [PaymentEvent], lostFrom start: Timestamp?,
+        random: any RandomSource
+    ) {
         var (isApproved, isRefunded) = (false, false)
         for event in events {
             if case .approved = event { isApproved = true }
@@ -17,18 +20,16 @@ extension Adjustment {
             payment.amountRefunded == payment.amountReceived
         else { return nil }
         // Cards have no surpluses, but adoption gives an unknown method a card with zeros.
-        let isLost = isApproved || opening.map { approval.at >= $0 } == true
+        let isLost = isApproved || start.map { approval.at >= $0 } == true
         guard attempt.isRegional ? isLost : attempt.method.instrument.lastFour == "0000" else {
             return nil
         }
         let source = BalanceTransaction.Source.payment(payment)
         let fee = source.transactions.first?.entry.fee ?? 0
-        let text = payment.id.stem.text
-        guard fee > 0, let stem = IdentifierStem(String(text.prefix(3)) + "fees" + text.suffix(10))
-        else { return nil }
+        guard fee > 0 else { return nil }
         self.init(
-            stem: stem, owner: source.owner, created: payment.refunds[0].created,
-            link: attempt.trace.link, subjects: [],
+            stem: IdentifierStem(slot: payment.id.stem.slot, random: random), owner: source.owner,
+            created: payment.refunds[0].created, link: attempt.trace.link, subjects: [],
             amount: Money(minorUnits: fee, currency: source.currency), from: .fees,
             to: .merchantAvailable)
         self.payment = payment.id

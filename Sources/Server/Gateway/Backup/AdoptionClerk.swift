@@ -79,11 +79,12 @@ package struct AdoptionClerk {
     }
 
     /// The fact that gives the fee of a returned credit back.
-    package func fee(of payment: Payment, after events: [PaymentEvent], opening: Timestamp? = nil)
+    package func fee(of payment: Payment, after events: [PaymentEvent], lostFrom: Timestamp? = nil)
         -> [ShardEvent]
     {
         guard shard.host.clusterVersion.supports(.breakActions),
-            let fee = Adjustment(feeOf: payment, after: events, opening: opening)
+            let fee = Adjustment(
+                feeOf: payment, after: events, lostFrom: lostFrom, random: shard.random)
         else { return [] }
         return [.recordChanged(.money(.adjustment(fee)), told: nil)]
     }

@@ -76,7 +76,9 @@ struct DeferralSteps {
             if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
         }
         if shard.doubtsDeferral(from: oldestKey, of: payment.mode) { return .deferral(.extend) }
-        if await awaitsOperator(payment, deferral) { return .deferral(.extend) }
+        // The line is read first, as an operator may be adopting it.
+        let hasLine = await shard.treasury?.mayHaveLine(of: payment) == true
+        if await awaitsOperator(payment, deferral) || hasLine { return .deferral(.extend) }
         return await holdsForPart(payment, deferral) ? .deferral(.extend) : .expire
     }
 

@@ -44,6 +44,17 @@ struct HeldOrderDesk {
         return .ordered
     }
 
+    /// Also true while a shard does not tell.
+    func mayHaveLine(of payment: Payment) async -> Bool {
+        let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
+        return await namelessCharges(like: payment).contains { answer in
+            guard case .breaks(let lines)? = answer else { return true }
+            return lines.contains {
+                $0.resolution == nil && $0.line?.mayBeOfCard(endingIn: digits) == true
+            }
+        }
+    }
+
     /// `LineLocator` gives such a line to the shard that has sent it, or to the first.
     private func namelessCharges(like payment: Payment) async -> [ClearingAnswer?] {
         let view = shard.place.directory.view

@@ -389,10 +389,11 @@ struct LostMoney {
         var facts = clerk.facts(of: lost)
         facts += await AdoptedCharges(shard).listing(facts)
         if lost.creation == nil, let actor {
-            // Both lists have the fee that goes back.
-            let fee = clerk.fee(of: lost.clearing.payment, after: lost.clearing.events)
+            // The clerk's facts have the fee that goes back already.
             facts += await Bookkeeper(treasury: treasury).consequences(of: [(actor, lost.clearing)])
-                .filter { !fee.contains($0) }
+                .filter {
+                    if case .recordChanged(.money(.adjustment), _) = $0 { false } else { true }
+                }
         }
         skipTraces(of: lost.clearing.payment)
         guard await shard.proposeCertainly(facts) else { throw .tooEarly }
@@ -416,7 +417,7 @@ struct LostMoney {
         guard let attempt = payment.attempts.last, attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
-        facts += clerk.fee(of: payment, after: clearing.events, opening: doubt.firstEnd)
+        facts += clerk.fee(of: payment, after: clearing.events, lostFrom: doubt.time())
         facts += clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
