@@ -9,7 +9,7 @@ from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_authentication import RETURN, answer
 from test_deferral import opt_in, outcome
-from test_restore_window import adopt_line
+from test_restore_window import adopt_line, lost_after
 
 pytestmark = pytest.mark.long
 
@@ -210,6 +210,38 @@ def test_a_deferral_that_an_adopted_charge_resembles_waits_for_an_operator(site:
     must("settlement", "fail", name, "--note", "it is the adopted one", *copy.asked)
     assert outcome(copy.v1, sale.id).cancellation_reason == "duplicate"
     assert len(site.journal.movements(4321)) == 1
+
+
+@pytest.mark.parametrize(("capture", "charged"), [("automatic", 8000), ("manual", 7800)])
+def test_a_deferred_retry_of_a_lost_charge_does_not_expire(
+    site: Site, capture: str, charged: int
+) -> None:
+    original = SiteCluster(site).start()
+    opt_in(original.base, original.key, {"max_age_seconds": 3600})
+
+    def unarchived() -> None:
+        sale = original.pay(8000, capture_method=capture)
+        if capture == "manual":
+            original.v1.payment_intents.capture(sale.id, {"amount_to_capture": charged})
+
+    copy = lost_after(original, unarchived)
+    adopt(copy)
+    must("links", "drain", "acquirer", *copy.asked)
+    retry = copy.pay(8000, capture_method=capture)
+    # Its age ends while the file is awaited, and again while the line names no merchant.
+    for _ in range(2):
+        must("clock", "advance", "2d", *copy.asked)
+        eventually(lambda: breaks(copy))
+    adopt_line(copy, charged)
+    assert copy.v1.payment_intents.retrieve(retry.id).status == "processing"
+    must("clock", "advance", "2d", *copy.asked)
+    held = f"{retry.id}:restored"
+    eventually(lambda: held in breaks(copy))
+    must("links", "undrain", "acquirer", *copy.asked)
+    assert outcome(copy.v1, copy.pay(1000).id).status == "succeeded"
+    must("settlement", "fail", held, "--note", "it is the adopted one", *copy.asked)
+    assert outcome(copy.v1, retry.id).status == "canceled"
+    assert len(site.journal.movements(8000)) == 1
 
 
 def test_the_lost_charge_of_a_deferral_that_an_operator_has_failed_is_named(site: Site) -> None:

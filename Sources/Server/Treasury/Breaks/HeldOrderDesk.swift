@@ -44,26 +44,38 @@ struct HeldOrderDesk {
         return .ordered
     }
 
-    /// Also true while a shard does not tell.
+    /// Also true while a shard does not tell. The line of a hold may have any amount.
     func mayHaveLine(of payment: Payment) async -> Bool {
         let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
-        return await namelessCharges(like: payment).contains { answer in
-            guard case .breaks(let lines)? = answer else { return true }
-            return lines.contains {
-                $0.resolution == nil && $0.line?.mayBeOfCard(endingIn: digits) == true
+        var answers = await namelessCharges(like: payment)
+        if payment.terms.capture == .manual {
+            answers.append(.breaks(await replica.openBreaks()))
+            answers += await askAncestors(.breaks(areOpen: true))
+        }
+        return answers.contains { answer in
+            guard case .breaks(let all)? = answer else { return true }
+            return all.contains { found in
+                guard let line = found.line, case .host = line else { return false }
+                return found.resolution == nil && PaymentID(found.subject) == nil
+                    && !line.isRefund && line.mayBeOfCard(endingIn: digits)
             }
         }
     }
 
-    /// `LineLocator` gives such a line to the shard that has sent it, or to the first.
     private func namelessCharges(like payment: Payment) async -> [ClearingAnswer?] {
-        let view = shard.place.directory.view
         let ask = WindowAsk.namelessCharges(payment.terms.amount, isLive: payment.isLive)
-        var (answers, group) = ([await WindowKeeper(treasury: treasury).answer(ask)], shard.group)
+        let own = await WindowKeeper(treasury: treasury).answer(ask)
+        return await [own] + askAncestors(.window(ask))
+    }
+
+    /// `LineLocator` gives a nameless line to the shard that has sent it, or to the first.
+    private func askAncestors(_ ask: ClearingAsk) async -> [ClearingAnswer?] {
+        let view = shard.place.directory.view
+        var (answers, group) = ([ClearingAnswer?](), shard.group)
         while group.rawValue != 0 {
             group = view.map.parent(of: group) ?? GroupID(0)
             let end = shard.loop.now + BreakDesk.patience
-            answers.append(await view.ask(.window(ask), of: Int(group.rawValue), deadline: end))
+            answers.append(await view.ask(ask, of: Int(group.rawValue), deadline: end))
         }
         return answers
     }

@@ -87,8 +87,7 @@ final class RestoreOperator {
             case nil: false
             }
         if isFailed {
-            let isPart = found.detail.contains("of another amount")
-            return try end(id, .fail, as: isPart ? "retry_of_part_failed" : "held_order_failed")
+            return try end(id, .fail, as: "held_order_failed")
         }
         guard try HeldOrder(breakID: id) != nil || commands.contains(.resend) && isUnknown(found)
         else { return nil }
