@@ -53,9 +53,9 @@ import Testing
         #expect(walk.payment.statusName == .processing && walk.payment.unprovenAttempt == 0)
         #expect(!walk.isSentAgain)
         #expect(walk.after(.cancel(reason: nil)).payment.statusName == .canceled)
-        for command in [PaymentCommand.expire, .sendDeferred, .expire] {
+        for _ in 0..<3 {
             walk.now = try #require(walk.payment.expires)
-            walk = walk.after(command)
+            walk = walk.after(.sendDeferred, .expire)
             #expect(walk.payment.unprovenAttempt == 0 && walk.payment.attempts.count == 1)
             #expect(try #require(walk.payment.expires) > walk.now)
         }
