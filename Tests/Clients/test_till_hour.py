@@ -60,6 +60,9 @@ def test_an_hour_offline_is_charged_once_while_blue_becomes_green(
     amounts = [next_amount() for _ in range(SALE_COUNT)]
     client = cluster.client_at(cluster.edge.base, retries=5)
     with example_shop(cluster.key, cluster.edge.base) as address, visitor(browser) as page:
+        if not IS_REAL:
+            # Installing it shows 1970 for a moment, which an open till would store as its offset.
+            page.clock.install()
         cashier = Cashier(page, address)
         page.context.set_offline(True)
         sell_for_an_hour(cashier, amounts)
