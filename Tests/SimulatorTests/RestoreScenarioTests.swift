@@ -23,10 +23,11 @@ import Testing
 
     // A double's twin is a mere hold; the archive ends amid Stripe's preparation; a copy dies
     // before it has archived its opening; a payout's order is lost on its way to the bank; the
-    // retry of a host's lost sale finds all counterparts dark; a debit falls due as a day begins.
+    // retry of a host's lost sale finds all counterparts dark; a debit falls due as a day begins;
+    // a capture that waits for the window outlives its key at Adyen.
     @Test(
         "further seeds that have failed", .tags(.long),
-        arguments: [39, 56, 61, 671, 1590, 339] as [UInt64])
+        arguments: [39, 56, 61, 671, 1590, 339, 633_004] as [UInt64])
     func regressions(seed: UInt64) throws {
         #expect(try RestoreScenario.run(seed: seed).violations == [])
     }

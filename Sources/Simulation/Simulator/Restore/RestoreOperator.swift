@@ -80,6 +80,11 @@ final class RestoreOperator {
             try gateway.world.run(for: .seconds(6))
             return try isRefundWithoutKey(found) ? end(id, .fail, as: "refund_outlived_key") : nil
         }
+        if try isCaptureOfEndedHold(found) {
+            try gateway.world.run(for: .seconds(6))
+            return try isCaptureOfEndedHold(found)
+                ? end(id, .fail, as: "capture_outlived_key") : nil
+        }
         let isFailed =
             switch HeldOrder(breakID: id) {
             case .deferral?: try !isUnknown(found)
@@ -118,6 +123,20 @@ final class RestoreOperator {
         return !others.processors.flatMap(JournaledPayment.all(at:))
             .filter { $0.attempt == payment.attempts.last?.trace.reference }.flatMap(\.lines)
             .contains { $0.kind == .refund && $0.amount == payment.refunds[number].amount }
+    }
+
+    /// The same for a capture. Days pass at once here, so its hold's last day is missed too.
+    private func isCaptureOfEndedHold(_ found: ClearingBreak) throws -> Bool {
+        guard found.source == "adyen", found.id.hasSuffix(":unconfirmed"), try doubts().isEmpty,
+            let payment = try GatewaySnapshot.read(gateway).payments.first(where: {
+                "\($0.id)" == found.subject
+            }),
+            payment.nextEffect?.state == .open
+        else { return false }
+        return others.processors.flatMap(JournaledPayment.all(at:)).contains {
+            $0.attempt == payment.attempts.last?.trace.reference && $0.captured == 0
+                && $0.count(.expiry) > 0
+        }
     }
 
     /// Whether the bank has no such order, or no counterpart has money of the payment's order.
