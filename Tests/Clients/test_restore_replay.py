@@ -234,10 +234,13 @@ def test_a_deferred_retry_of_a_lost_charge_does_not_expire(
         eventually(lambda: breaks(copy))
     adopt_line(copy, charged)
     assert copy.v1.payment_intents.retrieve(retry.id).status == "processing"
-    must("clock", "advance", "2d", *copy.asked)
     held = f"{retry.id}:restored"
-    eventually(lambda: held in breaks(copy))
+    # A part is found at the next expiry, and the whole amount also when its turn comes.
+    if capture == "manual":
+        must("clock", "advance", "2d", *copy.asked)
+        eventually(lambda: held in breaks(copy))
     must("links", "undrain", "acquirer", *copy.asked)
+    eventually(lambda: held in breaks(copy))
     assert outcome(copy.v1, copy.pay(1000).id).status == "succeeded"
     must("settlement", "fail", held, "--note", "it is the adopted one", *copy.asked)
     assert outcome(copy.v1, retry.id).status == "canceled"

@@ -69,13 +69,12 @@ struct DeferralSteps {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
-        // One from after the opening may repeat a request that the original has charged.
-        let oldestKey = deferral.stamp.advanced(
-            byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
-        if !shard.wasRestored(after: oldestKey) {
+        if !shard.wasRestored(after: deferral.oldestKey) {
             if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
         }
-        if shard.doubtsDeferral(from: oldestKey, of: payment.mode) { return .deferral(.extend) }
+        if shard.doubtsDeferral(from: deferral.oldestKey, of: payment.mode) {
+            return .deferral(.extend)
+        }
         // The line is read first, as an operator may be adopting it.
         let hasLine = await shard.treasury?.mayHaveLine(of: payment) == true
         if await awaitsOperator(payment, deferral) || hasLine { return .deferral(.extend) }
@@ -145,8 +144,8 @@ struct DeferralSteps {
         } else if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
             guard shard.onLoop({ $0.hasReplayed }) else { return .deferral(.end(.restored)) }
             if await awaitsOperator(payment, deferral) { return nil }
-        } else if await shard.holds(.deferral(payment.id)) {
-            return nil
+        } else if shard.wasRestored(after: deferral.oldestKey), shard.onLoop({ $0.hasReplayed }) {
+            if await awaitsOperator(payment, deferral) { return nil }
         }
         // A rule may have come into force while it waited.
         do throws(Refusal) {
@@ -158,6 +157,13 @@ struct DeferralSteps {
             if let risk = deferral.presence.screening?.decision { question?.weigh(risk) }
             return .deferral(.send(question?.applied(canAuthenticate: false)))
         } catch { return nil }
+    }
+}
+
+extension Deferral {
+    /// It may repeat a request from this time on, which the original of a copy may have charged.
+    fileprivate var oldestKey: Timestamp {
+        stamp.advanced(byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
     }
 }
 
