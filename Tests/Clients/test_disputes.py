@@ -219,6 +219,7 @@ def test_the_money_of_a_returned_refund_is_refunded_anew(shop):
     # Its journal now has more refunds than captures.
     demo.kill_acquirer()
     demo.restart_acquirer()
+    assert shop.pay(1030).status == "succeeded"
     demo.assert_reconciled()
 
 

@@ -131,6 +131,9 @@ class Demo:
         """And waits until the node has found it."""
         self.restart(self.acquirer)
         self.await_ready()
+        # A node stays ready through the first three seconds without a link.
+        link = self.acquirer["id"]
+        eventually(lambda: self.metric("sunny_link_up", link=link), what="the link is up")
 
     def await_ready(self) -> None:
         eventually(self.is_ready, within=START_SECONDS, what="the node is ready")
