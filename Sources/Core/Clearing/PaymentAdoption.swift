@@ -181,6 +181,14 @@ public struct PaymentAdoption {
     }
 }
 
+extension CardFacts {
+    /// No record has the expiry, and no card that pays has this one.
+    fileprivate static let adoptedExpiry = CardExpiry(month: 1, year: 2000)!
+
+    /// Whether adoption has made it up, for a record that shows no card.
+    var isUnknown: Bool { lastFour == "0000" && expiry == Self.adoptedExpiry }
+}
+
 extension AcquirerRecord {
     /// The lost payment, as far as the acquirer knows it. Its card has no number and no real
     /// expiry.
@@ -199,7 +207,7 @@ extension AcquirerRecord {
             brand: CardBrand(
                 numberDigits: maskedNumber.utf8.prefix(6).map { $0 & 15 }, in: version),
             lastFour: String(("0000" + maskedNumber).suffix(4)),
-            expiry: CardExpiry(month: 1, year: 2000)!, funding: .unknown,
+            expiry: CardFacts.adoptedExpiry, funding: .unknown,
             fingerprint: Base62.random(16, from: random), hasVerificationCode: false)
         let terms = PaymentTerms(
             amount: Money(minorUnits: amount, currency: currency),

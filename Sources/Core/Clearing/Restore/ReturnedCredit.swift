@@ -19,9 +19,9 @@ extension Adjustment {
             attempt.arrangement != nil, let approval = attempt.hold?.approval,
             payment.amountRefunded == payment.amountReceived
         else { return nil }
-        // Cards have no surpluses, but adoption gives an unknown method a card with zeros.
+        // Cards have no surpluses, but adoption gives an unknown method a card.
         let isLost = isApproved || start.map { approval.at >= $0 } == true
-        guard attempt.isRegional ? isLost : attempt.method.instrument.lastFour == "0000" else {
+        guard attempt.isRegional ? isLost : attempt.method.instrument.card?.isUnknown == true else {
             return nil
         }
         let source = BalanceTransaction.Source.payment(payment)
