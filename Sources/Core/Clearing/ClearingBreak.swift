@@ -91,9 +91,18 @@ public struct ClearingBreak: Hashable, Sendable {
     public func naming(endedLines ids: [String]) -> ClearingBreak? {
         guard let first = ids.min().map({ CardNumber.masked(in: $0) }) else { return nil }
         var next = self
-        next.detail = "it waits, as its charge may be among \(ids.count) ended lines: see \(first)"
+        let start = namesPart ? "\(detail.prefix { $0 != ";" });" : "it waits, as"
+        next.detail = "\(start) its charge may be among \(ids.count) ended lines: see \(first)"
         return next == self ? nil : next
     }
+
+    /// The detail for a deferred hold of which the original may have captured a part.
+    public static func text(ofPart adopted: PaymentID) -> String { "\(partText) \(adopted)" }
+
+    /// Whether the detail began as `text(ofPart:)`. An operator is asked about a part only once.
+    public var namesPart: Bool { detail.utf8.starts(with: Self.partText.utf8) }
+
+    private static let partText = "it waits, as its capture may be the adopted payment"
 
     public var isOfTwoCharges: Bool { twin != nil && id.hasSuffix(":double") }
 

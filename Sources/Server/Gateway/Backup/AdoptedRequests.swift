@@ -64,6 +64,15 @@ package struct AdoptedRequests {
         return await find(Self.likeness(of: payment, "0000")) != nil
     }
 
+    /// The time of the oldest request that a deferral may repeat. A shop retries for as long as its
+    /// key lasts, and a device says when it made the sale.
+    func oldestRequest(behind deferral: Deferral, _ mode: MerchantMode) -> Timestamp {
+        guard let sale = deferral.presence.offline, sale.device != nil else {
+            return deferral.stamp.advanced(byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
+        }
+        return min(deferral.stamp, realTime(of: sale, isLive: mode.isLive))
+    }
+
     private func realTime(of sale: OfflineFacts, isLive: Bool) -> Timestamp {
         sale.storedAt.advanced(byMilliseconds: isLive ? 0 : -shard.clock.testLead)
     }

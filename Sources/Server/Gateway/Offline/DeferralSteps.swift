@@ -69,12 +69,9 @@ struct DeferralSteps {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
-        if !shard.wasRestored(after: deferral.oldestKey) {
-            if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
-        }
-        if shard.doubtsDeferral(from: deferral.oldestKey, of: payment.mode) {
-            return .deferral(.extend)
-        }
+        let oldest = AdoptedRequests(shard: shard).oldestRequest(behind: deferral, payment.mode)
+        guard shard.wasRestored(after: oldest) else { return .expire }
+        if shard.doubtsDeferral(from: oldest, of: payment.mode) { return .deferral(.extend) }
         // The line is read first, as an operator may be adopting it.
         let hasLine = await shard.treasury?.mayHaveLine(of: payment) == true
         if await awaitsOperator(payment, deferral) || hasLine { return .deferral(.extend) }
@@ -97,15 +94,14 @@ struct DeferralSteps {
     /// Opens a break, once, where a host's lost charge may be a part of this hold. One that is sent
     /// needs none, as its capture is compared with the lost ones.
     private func holdsForPart(_ payment: Payment, _ deferral: Deferral) async -> Bool {
-        let detail = "it waits, as an adopted payment of another amount may be its capture"
         guard payment.terms.capture == .manual,
             case let held = await shard.replica.clearingBreak(
                 HeldOrder.deferral(payment.id).breakID),
-            held?.twin == nil, held?.detail != detail,
+            held?.twin == nil, held?.namesPart != true,
             let other = await adopted(
                 like: deferral, { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) })
         else { return false }
-        await hold(payment, at: other.link, detail, twin: nil)
+        await hold(payment, at: other.link, ClearingBreak.text(ofPart: other.id), twin: nil)
         return true
     }
 
@@ -139,12 +135,10 @@ struct DeferralSteps {
         guard payment.isDeferred, let deferral = payment.deferral else { return nil }
         if await shard.hasStandIn(for: payment) { return .cancel(reason: .duplicate) }
         if shard.endsDeferral(from: deferral.stamp) { return .deferral(.end(.restored)) }
-        if shard.wasRestored(after: deferral.stamp) {
-            if await awaitsOperator(payment, deferral) { return nil }
-        } else if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
-            guard shard.onLoop({ $0.hasReplayed }) else { return .deferral(.end(.restored)) }
-            if await awaitsOperator(payment, deferral) { return nil }
-        } else if shard.wasRestored(after: deferral.oldestKey), shard.onLoop({ $0.hasReplayed }) {
+        let requests = AdoptedRequests(shard: shard)
+        if !shard.onLoop({ $0.hasReplayed }) {
+            if await requests.mayHaveCharged(sale: payment) { return .deferral(.end(.restored)) }
+        } else if shard.wasRestored(after: requests.oldestRequest(behind: deferral, payment.mode)) {
             if await awaitsOperator(payment, deferral) { return nil }
         }
         // A rule may have come into force while it waited.
@@ -157,13 +151,6 @@ struct DeferralSteps {
             if let risk = deferral.presence.screening?.decision { question?.weigh(risk) }
             return .deferral(.send(question?.applied(canAuthenticate: false)))
         } catch { return nil }
-    }
-}
-
-extension Deferral {
-    /// It may repeat a request from this time on, which the original of a copy may have charged.
-    fileprivate var oldestKey: Timestamp {
-        stamp.advanced(byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
     }
 }
 

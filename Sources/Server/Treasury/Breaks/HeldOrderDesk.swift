@@ -2,6 +2,7 @@ import Clearing
 import Cluster
 import Environment
 import Gateway
+import Links
 import Payments
 import Primitives
 import Topology
@@ -47,18 +48,18 @@ struct HeldOrderDesk {
     /// Also true while a shard does not tell. The line of a hold may have any amount.
     func mayHaveLine(of payment: Payment) async -> Bool {
         let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
-        var answers = await namelessCharges(like: payment)
-        if payment.terms.capture == .manual {
-            answers.append(.breaks(await replica.openBreaks()))
-            answers += await askAncestors(.breaks(areOpen: true))
-        }
-        return answers.contains { answer in
+        let charge = NamelessCharge(in: payment.terms.amount.currency, ofCardEndingIn: digits)
+        func mayHave(_ answer: ClearingAnswer?, countMax: Int = .max) -> Bool {
             guard case .breaks(let all)? = answer else { return true }
-            return all.contains { found in
-                guard let line = found.line, case .host = line else { return false }
-                return found.resolution == nil && PaymentID(found.subject) == nil
-                    && !line.isRefund && line.mayBeOfCard(endingIn: digits)
+            return charge.mayBe(among: all, isCut: all.count >= countMax) { link in
+                shard.routing.links?.options(of: link)?.isLive != !payment.isLive
             }
+        }
+        if await namelessCharges(like: payment).contains(where: { mayHave($0) }) { return true }
+        guard payment.terms.capture == .manual else { return false }
+        if await mayHave(.breaks(replica.openBreaks())) { return true }
+        return await askAncestors(.breaks(areOpen: true)).contains {
+            mayHave($0, countMax: ClearingBreak.listedCountMax)
         }
     }
 
