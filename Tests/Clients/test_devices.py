@@ -268,6 +268,13 @@ def test_a_sale_that_a_processor_may_have_charged_waits_for_an_operator(site: Si
         assert device.payment(alike)["status"] == "succeeded"
         assert len({line.payment for line in processor.lines(450)}) == 3
 
+        # An advance of the test clock does not date a waiting sale before the opening.
+        must("links", "drain", "stripe", *copy.asked)
+        [waiting] = device.results(device.sale(450))
+        must("clock", "advance", "2h", *copy.asked)
+        must("links", "undrain", "stripe", *copy.asked)
+        assert device.payment(waiting)["status"] == "succeeded"
+
 
 @pytest.mark.long
 def test_a_number_outlives_a_restore_and_its_payment(site: Site) -> None:

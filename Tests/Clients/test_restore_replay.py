@@ -1,10 +1,13 @@
 """A copy that returns to an earlier moment takes the later money from the archive."""
 
+import re
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
 import stripe
+from support.device import Device
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_authentication import RETURN, answer
@@ -244,6 +247,33 @@ def test_a_deferred_retry_of_a_lost_charge_does_not_expire(
     assert outcome(copy.v1, copy.pay(1000).id).status == "succeeded"
     must("settlement", "fail", held, "--note", "it is the adopted one", *copy.asked)
     assert outcome(copy.v1, retry.id).status == "canceled"
+    assert len(site.journal.movements(8000)) == 1
+
+
+def test_a_lost_sale_that_a_fast_clock_dates_after_the_opening_is_held(site: Site) -> None:
+    original = SiteCluster(site).start()
+    device = Device(original.base, original.key).allow()
+    sale = device.sale(8000, hours=0.1)
+
+    def files_with_sale() -> list[Path]:
+        files = site.folder.glob("acquirer.files/in/*.csv")
+        return [it for it in files if "sale," in it.read_text()]
+
+    def unarchived() -> None:
+        device.payment(*device.results(sale))
+        must("clock", "advance", "1d", *original.asked)
+        eventually(files_with_sale)
+
+    copy, [file] = lost_after(original, unarchived), files_with_sale()
+    # The simulated host names no card.
+    file.write_text(re.sub(r"(?m)^(.*sale,.*),$", r"\1--4242,", file.read_text()))
+    adopt(copy)
+    must("links", "drain", "acquirer", *copy.asked)
+    device.base = copy.base
+    [again] = device.results(sale)
+    adopt_line(copy, 8000)
+    must("links", "undrain", "acquirer", *copy.asked)
+    eventually(lambda: f"{again['payment_intent']}:restored" in breaks(copy))
     assert len(site.journal.movements(8000)) == 1
 
 

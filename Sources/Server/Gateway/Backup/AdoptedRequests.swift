@@ -58,19 +58,30 @@ package struct AdoptedRequests {
     /// Whether the original may have charged this sale of a device at a processor. Its books have
     /// no digits of the card, which adoption fills with zeros, so only the amount can match.
     func mayHaveCharged(sale payment: Payment) async -> Bool {
-        guard let sale = payment.deferral?.presence.offline, sale.device != nil,
-            shard.wasRestored(after: realTime(of: sale, isLive: payment.isLive))
-        else { return false }
+        guard let made = time(ofSale: payment), shard.wasRestored(after: made) else { return false }
         return await find(Self.likeness(of: payment, "0000")) != nil
     }
 
+    /// Whether a device made this deferred sale after the opening, by its own clock.
+    func isNew(sale payment: Payment) -> Bool {
+        time(ofSale: payment).map { !shard.wasRestored(after: $0) } ?? false
+    }
+
     /// The time of the oldest request that a deferral may repeat. A shop retries for as long as its
-    /// key lasts, and a device says when it made the sale.
-    func oldestRequest(behind deferral: Deferral, _ mode: MerchantMode) -> Timestamp {
-        guard let sale = deferral.presence.offline, sale.device != nil else {
-            return deferral.stamp.advanced(byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
-        }
-        return min(deferral.stamp, realTime(of: sale, isLive: mode.isLive))
+    /// key lasts, and a device's clock may be fast by as much.
+    func oldestRequest(behind deferral: Deferral, of payment: Payment) -> Timestamp {
+        (time(ofSale: payment) ?? deferral.stamp)
+            .advanced(byMilliseconds: -IdempotencyRecord.lifetimeMilliseconds)
+    }
+
+    /// By the real clock; nil for a payment that is no device's deferred sale.
+    private func time(ofSale payment: Payment) -> Timestamp? {
+        guard let deferral = payment.deferral, let sale = deferral.presence.offline,
+            sale.device != nil
+        else { return nil }
+        // The test clock may have been advanced since the upload.
+        let lead = payment.isLive ? 0 : payment.created.milliseconds - deferral.stamp.milliseconds
+        return min(deferral.stamp, sale.storedAt.advanced(byMilliseconds: -max(0, lead)))
     }
 
     private func realTime(of sale: OfflineFacts, isLive: Bool) -> Timestamp {

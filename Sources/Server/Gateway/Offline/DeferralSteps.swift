@@ -69,22 +69,21 @@ struct DeferralSteps {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
-        let oldest = AdoptedRequests(shard: shard).oldestRequest(behind: deferral, payment.mode)
+        let oldest = AdoptedRequests(shard: shard).oldestRequest(behind: deferral, of: payment)
         guard shard.wasRestored(after: oldest) else { return .expire }
         if shard.doubtsDeferral(from: oldest, of: payment.mode) { return .deferral(.extend) }
         // The line is read first, as an operator may be adopting it.
         let hasLine = await shard.treasury?.mayHaveLine(of: payment) == true
-        if await awaitsOperator(payment, deferral) || hasLine { return .deferral(.extend) }
-        return await holdsForPart(payment, deferral) ? .deferral(.extend) : .expire
+        if await awaitsOperator(payment) || hasLine { return .deferral(.extend) }
+        return await holdsForPart(payment) ? .deferral(.extend) : .expire
     }
 
     /// Opens a break where a charge that was adopted without its payment may be this deferral's.
     /// An operator's word that the shop has not canceled it does not answer that.
-    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+    private func awaitsOperator(_ payment: Payment) async -> Bool {
         let held = await shard.replica.clearingBreak(HeldOrder.deferral(payment.id).breakID)
         if let held, held.twin != nil { return held.resolution == nil }
-        guard
-            let twin = await adopted(like: deferral, { AdoptedRequests.likeness(of: payment, $0) })
+        guard let twin = await adopted(like: payment, { AdoptedRequests.likeness(of: payment, $0) })
         else { return held != nil && held?.resolution == nil }
         let detail = "it waits, as the adopted payment \(twin.id) may be its charge"
         await hold(payment, at: twin.link, detail, twin: twin.id)
@@ -93,25 +92,28 @@ struct DeferralSteps {
 
     /// Opens a break, once, where a host's lost charge may be a part of this hold. One that is sent
     /// needs none, as its capture is compared with the lost ones.
-    private func holdsForPart(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+    private func holdsForPart(_ payment: Payment) async -> Bool {
         guard payment.terms.capture == .manual,
             case let held = await shard.replica.clearingBreak(
                 HeldOrder.deferral(payment.id).breakID),
             held?.twin == nil, held?.namesPart != true,
             let other = await adopted(
-                like: deferral, { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) })
+                like: payment, { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) })
         else { return false }
         await hold(payment, at: other.link, ClearingBreak.text(ofPart: other.id), twin: nil)
         return true
     }
 
     /// - Parameter likeness: for a card's last four digits.
-    private func adopted(like deferral: Deferral, _ likeness: (String) -> String) async
+    private func adopted(like payment: Payment, _ likeness: (String) -> String) async
         -> (id: PaymentID, link: String)?
     {
-        // A processor's books have no digits of the card, which adoption fills with zeros.
-        for digits in [deferral.method.instrument.lastFour, "0000"] {
-            guard let other = await AdoptedRequests(shard: shard).find(likeness(digits)),
+        guard let own = payment.deferral?.method.instrument.lastFour else { return nil }
+        let requests = AdoptedRequests(shard: shard)
+        // A processor's books have no digits of the card, which adoption fills with zeros. An equal
+        // amount alone must not hold up a till's new sales.
+        for digits in requests.isNew(sale: payment) ? [own] : [own, "0000"] {
+            guard let other = await requests.find(likeness(digits)),
                 let adopted = await shard.replica.payment(other), adopted.deferral == nil,
                 let link = adopted.attempts.last?.trace.link
             else { continue }
@@ -138,8 +140,8 @@ struct DeferralSteps {
         let requests = AdoptedRequests(shard: shard)
         if !shard.onLoop({ $0.hasReplayed }) {
             if await requests.mayHaveCharged(sale: payment) { return .deferral(.end(.restored)) }
-        } else if shard.wasRestored(after: requests.oldestRequest(behind: deferral, payment.mode)) {
-            if await awaitsOperator(payment, deferral) { return nil }
+        } else if shard.wasRestored(after: requests.oldestRequest(behind: deferral, of: payment)) {
+            if await awaitsOperator(payment) { return nil }
         }
         // A rule may have come into force while it waited.
         do throws(Refusal) {
