@@ -250,7 +250,10 @@ def test_a_deferred_retry_of_a_lost_charge_does_not_expire(
     assert len(site.journal.movements(8000)) == 1
 
 
-def test_a_lost_sale_that_a_fast_clock_dates_after_the_opening_is_held(site: Site) -> None:
+@pytest.mark.parametrize("digits", ["4242", ""])
+def test_a_lost_sale_that_a_fast_clock_dates_after_the_opening_is_held(
+    site: Site, digits: str
+) -> None:
     original = SiteCluster(site).start()
     device = Device(original.base, original.key).allow()
     sale = device.sale(8000, hours=0.1)
@@ -266,7 +269,8 @@ def test_a_lost_sale_that_a_fast_clock_dates_after_the_opening_is_held(site: Sit
 
     copy, [file] = lost_after(original, unarchived), files_with_sale()
     # The simulated host names no card.
-    file.write_text(re.sub(r"(?m)^(.*sale,.*),$", r"\1--4242,", file.read_text()))
+    if digits:
+        file.write_text(re.sub(r"(?m)^(.*sale,.*),$", rf"\1--{digits},", file.read_text()))
     adopt(copy)
     must("links", "drain", "acquirer", *copy.asked)
     device.base = copy.base

@@ -4,7 +4,7 @@ import Payments
 import Primitives
 import Testing
 
-/// What holds a deferred payment back in a restored cluster.
+/// Why a deferred payment waits in a restored cluster.
 @Suite struct DeferredRetryTests {
     private let hold = NamelessCharge(in: Fixture.usd, ofCardEndingIn: 4242)
 

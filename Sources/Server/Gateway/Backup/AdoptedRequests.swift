@@ -62,9 +62,12 @@ package struct AdoptedRequests {
         return await find(Self.likeness(of: payment, "0000")) != nil
     }
 
-    /// Whether a device made this deferred sale after the opening, by its own clock.
-    func isNew(sale payment: Payment) -> Bool {
-        time(ofSale: payment).map { !shard.wasRestored(after: $0) } ?? false
+    /// Whether a charge without card digits may be this deferral's. A fast clock can date a lost
+    /// sale after the opening. A processor then recognizes its id, but a host does not.
+    func matchesByAmount(_ payment: Payment) async -> Bool {
+        guard let made = time(ofSale: payment), !shard.wasRestored(after: made) else { return true }
+        // Only a host's charge has this row.
+        return await find(Self.likeness(ofAnyPartOf: payment, "0000")) != nil
     }
 
     /// The time of the oldest request that a deferral may repeat. A shop retries for as long as its

@@ -110,9 +110,8 @@ struct DeferralSteps {
     {
         guard let own = payment.deferral?.method.instrument.lastFour else { return nil }
         let requests = AdoptedRequests(shard: shard)
-        // A processor's books have no digits of the card, which adoption fills with zeros. An equal
-        // amount alone must not hold up a till's new sales.
-        for digits in requests.isNew(sale: payment) ? [own] : [own, "0000"] {
+        // Adoption fills in zeros where a record has no digits of the card.
+        for digits in await requests.matchesByAmount(payment) ? [own, "0000"] : [own] {
             guard let other = await requests.find(likeness(digits)),
                 let adopted = await shard.replica.payment(other), adopted.deferral == nil,
                 let link = adopted.attempts.last?.trace.link
