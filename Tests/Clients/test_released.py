@@ -95,7 +95,7 @@ def test_what_the_first_release_stored_opens_whole_and_goes_on(name: str, tmp_pa
         assert intents.create({**sale, "confirm": True}).status == "succeeded"
         demo.assert_reconciled()
         version = run("cluster", "version", "--admin", demo.node["admin"])
-        assert "the cluster works in version 25" in version.stdout
+        assert "the cluster works in version 26" in version.stdout
 
 
 @pytest.mark.long

@@ -74,9 +74,9 @@ def test_nodes_of_the_first_release_are_replaced_one_at_a_time(tmp_path: Path) -
 
         def is_raised() -> bool:
             admin = demo.node["admin"]
-            return "version 25" in run("cluster", "version", "--admin", admin).stdout.split("\n")[0]
+            return "version 26" in run("cluster", "version", "--admin", admin).stdout.split("\n")[0]
 
-        eventually(is_raised, within=60, what="the cluster works in version 25")
+        eventually(is_raised, within=60, what="the cluster works in version 26")
         customers.wait_for_payments(20)
     finally:
         customers.is_over.set()

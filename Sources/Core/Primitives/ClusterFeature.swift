@@ -211,6 +211,15 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Shorter forms of a payment's entries, rows and frames.
     case leanPayments
 
+    /// Adoption as a stored fact of payments and payouts.
+    case adoptionFacts
+    /// Duties that move to a node which reaches their counterpart.
+    case reachability
+    /// Keys that seal nothing before they can be recovered.
+    case recoverableKeys
+    /// The mark of an upgrade, apart from the operators' switches.
+    case upgradeMarks
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -248,6 +257,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .billing: .twentyThird
         case .moving: .twentyFourth
         case .leanPayments: .twentyFifth
+        case .adoptionFacts, .reachability, .recoverableKeys, .upgradeMarks: .twentySixth
         }
     }
 }

@@ -37,7 +37,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let twentyThird = ClusterVersion(rawValue: 23)
     public static let twentyFourth = ClusterVersion(rawValue: 24)
     public static let twentyFifth = ClusterVersion(rawValue: 25)
-    public static let newest = twentyFifth
+    public static let twentySixth = ClusterVersion(rawValue: 26)
+    public static let newest = twentySixth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
