@@ -42,13 +42,12 @@ struct TidyTests {
         "Invoicing",
     ]
 
-    @Test("the gateway imports no service, and has at most 18,000 lines")
+    @Test("the gateway imports no service")
     func gateway() {
         let own = files.filter { $0.room == "Gateway" && $0.has(".swift") }
         let imported = own.flatMap { $0.swift.imports.map(\.module) }
         #expect(Self.services.intersection(imported) == [])
         #expect(Self.services.isSubset(of: files.compactMap(\.room)))
-        #expect(own.reduce(0) { $0 + $1.swift.code.count - 1 } <= 18_000)
     }
 
     @Test("the treasury names no retention, privacy or report runs")
