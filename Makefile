@@ -413,6 +413,11 @@ bench-bandwidth: build setup browser ## Measure a list's sizes, and payments at 
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_bandwidth.py $(ARGS)
 
+.PHONY: bench-routes
+bench-routes: build setup ## Measure the outage after the links' owner loses its route.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_routes.py $(ARGS)
+
 .PHONY: bench-waiting
 bench-waiting: build setup ## Measure a node while a million payments wait for their payers.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \

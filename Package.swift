@@ -328,8 +328,8 @@ let server = layer(
         room(
             "ISO8583Link",
             [
-                "Connectors", "Environment", "ISO8583", "ISO8583Connector", "Links", "MAC",
-                "Payments", "Primitives", "Resilience",
+                "Cluster", "Connectors", "Environment", "ISO8583", "ISO8583Connector", "Links",
+                "MAC", "Payments", "Primitives", "Resilience",
             ]),
         room(
             "MerchantConsole",
@@ -340,8 +340,8 @@ let server = layer(
         room(
             "WebLink",
             [
-                "Connectors", "Environment", "Links", "Payments", "Primitives", "Resilience",
-                "WebWire",
+                "Cluster", "Connectors", "Environment", "Links", "Payments", "Primitives",
+                "Resilience", "WebWire",
             ]),
         room(
             "DebitLink",

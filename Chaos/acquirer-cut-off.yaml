@@ -1,7 +1,6 @@
-# Nothing passes between the acquirer and the node that holds the connection. The other nodes cannot
-# help, since the region has one session. Nothing has ended, so messages wait in the connection.
-# When the network is back within the link's ten seconds, they are answered as if nothing had
-# happened.
+# Nothing passes between the acquirer and the node that holds the connection. Nothing has ended, so
+# messages wait in the connection. The network is back before the link would move to another node,
+# and they are answered as if nothing had happened.
 about: The network between the acquirer and its link is interrupted for six seconds.
 expect: >
   Payments wait and are then answered. None of them fails.

@@ -182,6 +182,16 @@ groups:
           summary: "{{ $labels.link }} is not signed on in {{ $labels.region }}."
           description: A link is up at no node of a region. Run `sunny links check`.
           runbook: docs/reference/alerts.md#sunnyacquirerdown
+      - alert: SunnyCounterpartUnreachable
+        expr: increase(sunny_unreachable_handovers_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has handed over work that it could not do."
+          description: >-
+            In the last hour the node could not reach an acquirer, a bank's folder or the archive,
+            and a peer took over. Its log names which. Repair the node's route or mount. See
+            docs/reference/cluster/reachability.md.
+          runbook: docs/reference/alerts.md#sunnycounterpartunreachable
       - alert: SunnyAcquirerSilent
         expr: |
           sum by (job, link) (rate(sunny_link_outcomes_total{outcome="unanswered"}[1m]))

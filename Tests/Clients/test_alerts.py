@@ -23,6 +23,7 @@ SCENARIO_ALERTS = {
     "acquirer-cut-off": ["AcquirerDown", "ReversalsOpen"],
     "acquirer-silent-for-long": ["AcquirerSilent"],
     "acquirer-declining-every-card": ["AcquirerDeclining"],
+    "link-owner-loses-its-route": ["CounterpartUnreachable"],
     "webhooks-failing": ["WebhookBacklog"],
     "disk-full": ["DiskFull"],
     "disk-slow": ["DiskSlow"],
@@ -156,6 +157,9 @@ def test_an_alert_fires_in_its_scenario(name, tmp_path):
         "retries": 0,
     }
     first = {key: it for key, it in scenario["steps"][0].items() if key not in ("name", "payments")}
+    if name == "acquirer-cut-off":
+        # Another node would take the link over.
+        first["target"] = "every node"
     if name == "leaders-killed-one-after-another":
         scenario["steps"] = [first | {"at": f"{it}s", "for": "4s"} for it in range(5, 160, 10)]
     else:

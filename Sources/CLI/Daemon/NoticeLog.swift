@@ -92,6 +92,13 @@ final class NoticeLog: Sendable {
                 metadata: [
                     "link": "\(link)", "reason": "\(refusal.rawValue)", "not_logged": "\(heldBack)",
                 ])
+        case .handedOver(let group, let target, let lacking):
+            logger.warning(
+                "counterpart unreachable; leadership handed over",
+                metadata: [
+                    "shard": "\(GroupName.short(group))", "to": "\(target)",
+                    "unreachable": "\(lacking.joined(separator: ", "))",
+                ])
         case .stateRepaired(let group, let member):
             logger.info(
                 "stored state repaired",

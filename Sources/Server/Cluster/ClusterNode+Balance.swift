@@ -7,7 +7,8 @@ package import Topology
 // gossip, and offers one group at a time to the one that leads the fewest; Raft decides whether it
 // is taken. Groups with a home region are led there if possible, whatever the load.
 // `Admin/LeaderForecast.swift` plays these rules ahead: change both. Moves by load
-// are advised by the meta group's leader (`LoadKeeper`), and none of them is undone here.
+// are advised by the meta group's leader (`LoadKeeper`), and none of them is undone here. No such
+// move goes to a node that has lacked a counterpart of the group (`ReachKeeper`).
 
 extension ClusterNode {
     /// The pause between two looks: enough for an offer, its election, and the gossip about it.
@@ -56,6 +57,7 @@ extension ClusterNode {
             }
             return
         }
+        reach.onLoop { $0.review(shards) }
         if sendHome(led) { return }
         for peer in serving where load >= peer.load + Self.balanceSlack {
             for group in shards where group.canMove(to: peer.member) {

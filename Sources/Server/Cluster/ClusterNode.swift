@@ -68,6 +68,7 @@ public actor ClusterNode: LoopActor {
     private(set) var partners: [MemberID] = []
     var watch = PeerWatch()
     var probation = Probation()
+    package nonisolated let reach: ReachKeeper
     /// Counts requests during a release.
     package var canaryMeter = CanaryMeter()
     /// See `isCutOff`.
@@ -181,6 +182,7 @@ public actor ClusterNode: LoopActor {
         self.connections = connections
         self.halt = halt
         currentMembers = members
+        reach = ReachKeeper(loop: loop)
         asks = AskTable(seed: seed)
         mesh = SparseMesh(directory: NodeDirectory(own: seat.member, startedAt: loop.wallTime))
         gossip = connections.map {
@@ -211,6 +213,8 @@ public actor ClusterNode: LoopActor {
         guard liveness != nil, let connections else { return }
         update(currentMembers)
         isStarted = true
+        reach.onLoop { $0.start(on: self) }
+        handlers[ReachKeeper.group] = reach
         setLivenessPeers()
         await connections.start(receiver: self)
         liveness?.onStart(now: loop.now, &livenessDirectives)

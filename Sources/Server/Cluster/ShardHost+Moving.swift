@@ -46,7 +46,11 @@ extension ShardHost {
     }
 
     private func beginMove(to peers: [MemberID], _ urgency: MoveUrgency) -> Bool {
-        let able = peers.filter { canMove(to: $0) }
+        let voters = peers.filter { canMove(to: $0) }
+        let able = node.reach.onLoop { [group] reach in
+            urgency == .soon
+                ? reach.ordered(voters, for: group) : voters.filter { reach.admits($0, to: group) }
+        }
         guard raft.servingTerm != nil, !isMoving, !able.isEmpty, loop.now >= nextMoveAt else {
             return false
         }

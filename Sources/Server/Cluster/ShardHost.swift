@@ -253,7 +253,10 @@ public actor ShardHost: LoopActor {
 
     private func transferToAny() -> MemberID? {
         guard raft.isLeader else { return nil }
-        return node.peersForHandOver.first { transfer(to: $0) }
+        let peers = node.peersForHandOver
+        return node.reach.onLoop { [group] in $0.ordered(peers, for: group) }.first {
+            transfer(to: $0)
+        }
     }
 
     private func transfer(to peer: MemberID) -> Bool {

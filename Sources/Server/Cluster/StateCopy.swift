@@ -86,10 +86,11 @@ struct ServedCopy {
     var wasReadToEnd = false
 }
 
-/// Damage in a stored state, its repair, and snapshots.
+/// Damage in a stored state, its repair, snapshots, and moves for want of a counterpart.
 public enum StateNotice: Hashable, Sendable {
     /// `what` names the row.
     case damaged(GroupID, what: String)
     case repaired(GroupID, from: MemberID)
     case snapshot(GroupID, SnapshotNotice)
+    case handedOver(GroupID, to: String, lacking: [String])
 }

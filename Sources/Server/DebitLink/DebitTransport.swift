@@ -50,6 +50,15 @@ package actor DebitTransport: LinkTransport {
         parts.metrics.linkIsUp(parts.options.name, parts.region, false)
     }
 
+    package func probe() async -> Bool {
+        guard let folders = parts.folders, let path = connector.folder else { return false }
+        let token = Base62.random(16, from: parts.random)
+        return await folders.worker.run(on: loop) {
+            let folder = OrderFolder(path, in: folders.files)
+            return (try? folder.isPresent()) == true && (try? folder.probe(token: token)) != nil
+        }
+    }
+
     /// The folder decides between an order and its close.
     package func timeToWait(behind original: LinkOrder.ReversedRequest) -> Duration? { nil }
 

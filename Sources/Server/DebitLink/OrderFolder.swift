@@ -73,6 +73,15 @@ package struct OrderFolder: Sendable {
         return winner.isEmpty ? .closed : .delivered
     }
 
+    /// False for an unmounted volume, where a probe would make a new folder.
+    func isPresent() throws(FileError) -> Bool {
+        for folder in ["\(path)/sent", "\(path)/in", "\(path)/out"] {
+            if try files.revision(of: folder) != nil { return true }
+            if try !files.list(folder).isEmpty { return true }
+        }
+        return false
+    }
+
     /// Tries the steps of a delivery on a file that the bank never sees.
     func probe(token: String) throws(FileError) {
         let (first, second) = ("\(path)/sent/.probe-\(token)", "\(path)/staged/.probe-\(token)")

@@ -1,3 +1,4 @@
+import Cluster
 import Environment
 import Links
 import Primitives
@@ -24,9 +25,10 @@ struct HostDialler {
     private var serverName: String { parts.options.host.tls?.serverName ?? addresses[place].host }
 
     func dial(
+        within timeout: Duration,
         _ completion: @escaping @Sendable (Result<any ByteStream, HostFault>) -> Void
     ) {
-        let (timeout, name) = (parts.options.connectTimeout, serverName)
+        let name = serverName
         parts.network.connect(to: addresses[place], timeout: timeout) { [parts] result in
             guard case .success(let stream) = result, let channels = parts.options.host.channels
             else { return completion(result.mapError { HostFault("\($0)") }) }
@@ -42,6 +44,26 @@ struct HostDialler {
                 }
             }
         }
+    }
+
+    /// Whether a connection to any of the addresses opens, and lasts for a moment.
+    static func reachesHost(_ parts: TransportParts) async -> Bool {
+        var dialler = HostDialler(parts)
+        let timeout = (ReachKeeper.probeTimeout - LinkTiming.probeLinger) / dialler.addresses.count
+        for place in dialler.addresses.indices {
+            dialler.place = place
+            let result: Result<any ByteStream, HostFault> = await parts.loop.suspend { caller in
+                dialler.dial(within: timeout) { caller.resume(returning: $0) }
+            }
+            guard case .success(let stream) = result else { continue }
+            let handler = ProbeHandler()
+            stream.start(handler)
+            await parts.loop.sleep(for: LinkTiming.probeLinger)
+            guard !handler.hasEnded else { continue }
+            stream.abort()
+            return true
+        }
+        return false
     }
 
     /// Why a stream of `dial` has ended.
@@ -72,4 +94,15 @@ struct HostDialler {
 
     /// After a session, the link's own address is tried first again.
     mutating func rewind() { place = 0 }
+}
+
+/// Notes the end of a probe's connection.
+//
+// Proof of `Sendable`: it is made and used on the loop of its node alone.
+private final class ProbeHandler: ByteStreamHandler, @unchecked Sendable {
+    private(set) var hasEnded = false
+
+    func streamReceived(_ bytes: [UInt8]) {}
+    func streamDrained() {}
+    func streamEnded(_ end: StreamEnd) { hasEnded = true }
 }

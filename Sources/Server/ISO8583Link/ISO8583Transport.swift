@@ -1,3 +1,4 @@
+package import Cluster
 package import Connectors
 package import Environment
 import ISO8583
@@ -86,6 +87,7 @@ package actor ISO8583Transport: LinkTransport {
         base: .milliseconds(100), cap: ISO8583Transport.retryMax)!
     private var controlTrace: UInt32 = 0
     private var keepAliveAnswered: MonotonicInstant?
+    private var silence = HostSilence()
 
     /// The bytes that may wait for the socket: a few thousand messages. More are rejected, which is
     /// a definite answer.
@@ -167,6 +169,29 @@ package actor ISO8583Transport: LinkTransport {
         return await ask(&request, subject: subject, sendBy: sendBy)
     }
 
+    // MARK: Access
+
+    package func checkAccess() -> ObservedAccess {
+        guard messageTrouble != .macUnavailable else { return .failing }
+        if case .up = phase, dialect[.echo] != nil, silence.wantsEcho(at: loop.now) {
+            _ = Task { _ = await self.control(.echo) }
+        }
+        return silence.access(
+            isUp: state == .up, isWaiting: matcher.inFlightCount > 0,
+            timeout: parts.options.answerTimeout, at: loop.now)
+    }
+
+    /// Tries the MAC key, and a connection with its TLS handshake. Only the owner signs on.
+    package func probe() async -> Bool {
+        if let mac {
+            let result: Result<[UInt8], MACFailure> = await loop.suspend { caller in
+                mac.probe { caller.resume(returning: $0) }
+            }
+            guard case .success = result else { return false }
+        }
+        return await HostDialler.reachesHost(parts)
+    }
+
     // MARK: Writing
 
     /// Writes a request into the present connection, wipes it, and waits for its answer.
@@ -190,6 +215,7 @@ package actor ISO8583Transport: LinkTransport {
         } catch {
             return .notSent(.refused)
         }
+        silence.wrote(isControl: message.type.messageClass == .networkManagement, at: now)
         message.wipe()
         return await loop.suspend { resumption in
             waiting[token.id] = resumption
@@ -271,7 +297,9 @@ package actor ISO8583Transport: LinkTransport {
     }
 
     private func dial() {
-        dialler.dial { [self] result in onLoop { $0.connected(result) } }
+        dialler.dial(within: parts.options.connectTimeout) { [self] result in
+            onLoop { $0.connected(result) }
+        }
     }
 
     private func connected(_ result: Result<any ByteStream, HostFault>) {
@@ -280,7 +308,9 @@ package actor ISO8583Transport: LinkTransport {
             return
         }
         switch result {
-        case .failure(let fault): tryNextAddress(after: fault, isFinal: true)
+        case .failure(let fault):
+            silence.wasTurnedAway()
+            tryNextAddress(after: fault, isFinal: true)
         case .success(let stream):
             connectionNumber += 1
             endFault = nil
@@ -397,12 +427,14 @@ package actor ISO8583Transport: LinkTransport {
         let fault = endFault ?? dialler.fault(of: stream, end)
         echoTimer?.cancel()
         guard case .up = phase else {
+            if endFault == nil { silence.wasTurnedAway() }
             endConnection()
             return tryNextAddress(after: fault, isFinal: fault.trouble != nil)
         }
         parts.onNotice(
             .lost(link: parts.options.name, region: station, reason: dialler.located(fault).reason))
         if fault.trouble != nil { report(fault) }
+        if endFault == nil { silence.heard() }
         dialler.rewind()
         endConnection()
         retryLater()
@@ -412,6 +444,7 @@ package actor ISO8583Transport: LinkTransport {
 
     fileprivate func received(_ bytes: [UInt8], connection: UInt64) {
         guard connection == connectionNumber else { return }
+        silence.heard()
         decoder.feed(bytes)
         do {
             while let frame = try decoder.next() {

@@ -163,6 +163,15 @@ package actor LinkOwner: LoopActor {
     /// The present state of the links. Loop only.
     nonisolated var statuses: [LinkStatus] { onLoop { $0.currentStatuses } }
 
+    /// Empty once the term is over.
+    func checkAccess() -> ReachKeeper.Observation {
+        var found: ReachKeeper.Observation = [:]
+        for link in links where !isOver {
+            found[Counterpart(.link, link.name)] = link.transport.onLoop { $0.checkAccess() }
+        }
+        return found
+    }
+
     private var currentStatuses: [LinkStatus] {
         links.map { link in
             LinkStatus(

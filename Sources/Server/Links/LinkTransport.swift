@@ -1,3 +1,4 @@
+package import Cluster
 package import Connectors
 package import Environment
 package import Primitives
@@ -23,6 +24,14 @@ package protocol LinkTransport: LoopActor {
 
     /// By default none.
     var trouble: LinkTrouble? { get }
+
+    /// Whether this node gets through to the processor. Called once a second while another node
+    /// could take over, and may send an echo test. By default it follows `state`.
+    func checkAccess() -> ObservedAccess
+
+    /// Whether this node could carry the link. Called instead of `start`, on any node: it writes no
+    /// message, and leaves nothing open. By default false, so that the link never causes a move.
+    func probe() async -> Bool
 
     /// The meaning of an answer for the link's breaker; nil for none. By default a success.
     nonisolated func outcome(of answer: LinkMessage, to message: LinkMessage) -> CallOutcome?
@@ -51,10 +60,24 @@ extension LinkTransport {
 
     package var mayHoldBack: Bool { true }
 
+    package func checkAccess() -> ObservedAccess { state.access }
+
+    package func probe() async -> Bool { false }
+
     package nonisolated func outcome(of answer: LinkMessage, to message: LinkMessage)
         -> CallOutcome?
     {
         .success
+    }
+}
+
+extension LinkStatus.Connection {
+    package var access: ObservedAccess {
+        switch self {
+        case .opening: .undecided
+        case .up: .working
+        case .down: .failing
+        }
     }
 }
 

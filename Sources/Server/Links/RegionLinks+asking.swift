@@ -325,6 +325,13 @@ extension LinkChangeOutcome {
 
 /// The time in which messages can still be written after their decision.
 package enum LinkTiming {
+    /// The time without any answer after which the route is in doubt: longer than issuers take, and
+    /// short enough for a new owner before the messages time out.
+    package static let suspiciousSilence = Duration.seconds(3)
+    /// The time for which a probe's connection has to last: a tunnel without its far end accepts,
+    /// and then closes.
+    package static let probeLinger = Duration.milliseconds(250)
+
     /// A message is written within `sendWithin` of its decision, by the clock of the node that
     /// decided. One hundredth allows for a slower clock, another for the way from that clock to the
     /// owner's.

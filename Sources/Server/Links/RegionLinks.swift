@@ -90,8 +90,31 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
 
     package func start() async {
         await node.answer(for: group, by: self)
+        for link in parts.links { addProbe(of: link) }
         await host.start(observer: self)
         scheduleRefresh()
+    }
+
+    /// A probe has a transport of its own, which may never write.
+    private func addProbe(of link: ConfiguredLink) {
+        let options = link.options
+        let unleased = TransportParts(
+            options: options, region: region, owner: LinkFence(group: group, term: 0), loop: loop,
+            network: parts.network, random: parts.random, metrics: parts.metrics,
+            credentials: parts.credentials, mayWrite: { false }, onNotice: { _ in },
+            onLateApproval: { _ in }, folders: parts.folders)
+        let entry = parts.connectors[options.connector]
+        node.reach.add(
+            Counterpart(.link, options.name), isLive: options.isLive,
+            isExclusive: !link.isWeb && options.creditor == nil
+        ) { await entry.makeTransport(unleased).probe() }
+    }
+
+    private func reviewAccess() {
+        guard serving.hasBegun, let owner = serving.server else { return }
+        node.reach.onLoop { [host] reach in
+            reach.review([host]) { owner.onLoop { $0.checkAccess() } }
+        }
     }
 
     /// Stops writing.
@@ -209,6 +232,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
             onLoop { links in
                 guard !links.isStopped else { return }
                 if links.isUsed, links.serving.server == nil { _ = Task { await links.refresh() } }
+                links.reviewAccess()
                 links.scheduleRefresh()
             }
         }

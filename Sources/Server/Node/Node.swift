@@ -253,6 +253,8 @@ public actor Node: LoopActor {
             case .damaged(let group, let what): onNotice(.stateDamaged(group, what: what))
             case .repaired(let group, let member): onNotice(.stateRepaired(group, from: member))
             case .snapshot(let group, let notice): onNotice(.snapshot(group, notice))
+            case .handedOver(let group, let target, let lacking):
+                onNotice(.handedOver(group, to: target, lacking: lacking))
             }
         }
         await startVault()

@@ -26,6 +26,8 @@ public enum NodeNotice: Sendable {
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
     case snapshot(GroupID, SnapshotNotice)
+    /// The group goes to a node that reaches counterparts which this one does not.
+    case handedOver(GroupID, to: String, lacking: [String])
     /// A processor's notification was not acknowledged.
     case notificationRefused(link: String, NoticeRefusal)
 }

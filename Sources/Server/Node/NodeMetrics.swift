@@ -41,6 +41,10 @@ package actor NodeMetrics: NodePart {
         found.report(
             "sunny_api_requests_in_flight", "Requests without an answer yet.",
             await node.service.requestsInFlight)
+        found.report(
+            "sunny_unreachable_handovers_total",
+            "Leaderships handed over because this node could not reach a counterpart.",
+            await cluster.reach.moveCount)
         found.report("sunny_journal_syncs_total", "Syncs of the journal.", work.journalSyncs)
         found.report(
             "sunny_journal_bytes_total", "Bytes written to the journal.", work.journalBytes)

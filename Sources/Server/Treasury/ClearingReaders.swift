@@ -20,7 +20,7 @@ package struct ClearingReaders: Sendable {
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         (self.router, self.sources, self.exchange) = (router, sources, exchange)
-        let (node, loop) = (router.node, router.loop)
+        let node = router.node
         let view: @Sendable () -> ShardView = { router.shards.view }
         let served: @Sendable () -> [Int] = {
             guard node.version.supports(.settlement), !node.onLoop({ $0.isClosed }) else {
@@ -37,18 +37,21 @@ package struct ClearingReaders: Sendable {
             exchange.map {
                 FolderReader(
                     source, $0, shards: view, isConfirmed: source.isConfirmed(among: sources),
-                    loop: loop, served: served, onNotice: onNotice)
+                    reach: node.reach, served: served, onNotice: onNotice)
             }
         }
         inboxes = sources.compactMap { source in
             exchange.flatMap {
                 InboxReader(
-                    source, $0, shards: view, loop: loop, served: served, onNotice: onNotice)
+                    source, $0, shards: view, reach: node.reach, served: served, onNotice: onNotice)
             }
         }
     }
 
     package func start() async {
+        if let exchange {
+            for source in sources { source.addProbes(to: router.node, exchange) }
+        }
         for reader in folders { await reader.start() }
         for reader in inboxes { await reader.start() }
         for reader in books { await reader.start() }

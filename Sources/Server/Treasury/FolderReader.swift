@@ -18,6 +18,7 @@ actor FolderReader: LoopActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
     private let source: ClearingSource
     private let exchange: ExchangeParts
+    private let reach: ReachKeeper
     /// Loop only.
     private let shards: @Sendable () -> ShardView
     /// The view of this round: lines are sorted and delivered under one map.
@@ -46,17 +47,18 @@ actor FolderReader: LoopActor {
     init(
         _ source: ClearingSource, _ exchange: ExchangeParts,
         shards: @escaping @Sendable () -> ShardView,
-        isConfirmed: Bool, loop: any NodeLoop, served: @escaping @Sendable () -> [Int],
+        isConfirmed: Bool, reach: ReachKeeper, served: @escaping @Sendable () -> [Int],
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.source = source
         self.exchange = exchange
         self.shards = shards
         self.isConfirmed = isConfirmed
-        self.loop = loop
+        self.reach = reach
+        loop = reach.loop
         self.served = served
         self.onNotice = onNotice
-        pace = ClearingPace(at: loop.now)
+        pace = ClearingPace(at: reach.loop.now)
     }
 
     func start() {
@@ -122,17 +124,22 @@ actor FolderReader: LoopActor {
     /// The start of a file; nil while it is not due.
     private func find(_ number: Int) async throws(ClearingError) -> FilePortions? {
         let folder = source.folder
+        var hasFailed = true
+        reach.beginCall(to: source.inbox)
+        defer { reach.endCall(to: source.inbox, hasFailed: hasFailed) }
         // Listed first: a file that arrives in between is no gap.
         if listing.map({ loop.now - $0.at > Self.listingInterval }) ?? true {
-            let files = await exchange.run { FolderListing(try $0.list(folder.incoming)) }
+            let files = await exchange.run { try FolderListing(folder, in: $0) }
             listing = (try files.get(), loop.now)
         }
         let other = listing?.files.otherNames[number].map { ["\(folder.incoming)/\($0)"] }
         for path in [folder.file(number)] + (other ?? []) {
             if let revision = try await exchange.run({ try $0.revision(of: path) }).get() {
+                hasFailed = false
                 return FilePortions(path: path, revision: revision)
             }
         }
+        hasFailed = number > 1 && listing?.files.isPresent == false
         guard listing?.files.newest ?? 0 > number else { return nil }
         throw ClearingError("missing, and later files are there")
     }
@@ -239,8 +246,11 @@ private struct FolderListing: Sendable {
     private(set) var newest = 0
     /// Those with another ending than `.csv`, such as `.CSV`.
     private(set) var otherNames: [Int: String] = [:]
+    let isPresent: Bool
 
-    init(_ names: [String]) {
+    init(_ folder: ClearingFolder, in files: any FileExchange) throws {
+        let names = try files.list(folder.incoming)
+        isPresent = try !names.isEmpty || folder.isPresent(in: files)
         for name in names {
             guard let number = ClearingFolder.number(ofFile: name) else { continue }
             newest = max(newest, number)

@@ -244,9 +244,26 @@ package actor Treasury: AnsweringService, TreasuryRole {
     func inFolder<Value: Sendable>(
         of source: ClearingSource, _ work: @escaping @Sendable (any FileExchange) throws -> Value
     ) async -> Value? {
-        do {
-            return try await exchange?.run(work).get()
+        guard let exchange else { return nil }
+        let reach = shard.place.node.reach
+        var hasFailed = false
+        reach.beginCall(to: source.outbox)
+        defer { reach.endCall(to: source.outbox, hasFailed: hasFailed) }
+        do throws(ClearingError) {
+            // A write would make a new folder in the place of an unmounted one.
+            let isShared = source.isBank && shard.host.hasPeers
+            let result: Result<Value?, ClearingError> = await exchange.run { files in
+                if isShared, try !source.folder.isPresent(in: files) { return nil }
+                return try work(files)
+            }
+            if let value = try result.get() { return value }
+            guard await replica.cursor(of: source.name).closing == nil else {
+                throw ClearingError(
+                    "\(source.folder.incoming) has vanished: mount its volume, or create it")
+            }
+            return try await exchange.run(work).get()
         } catch {
+            hasFailed = true
             shard.onNotice(.fileNotWritten(source: source.name, reason: "\(error)"))
             return nil
         }

@@ -1,3 +1,4 @@
+package import Cluster
 package import Connectors
 package import Environment
 package import Links
@@ -40,6 +41,8 @@ package actor WebTransport: LinkTransport {
     private var checkCount = 0
     private var accounts: ProcessorAccounts
     private var isStopped = false
+    /// The first write to the server of payments since its last sign of life.
+    private var silentSince: MonotonicInstant?
     private var checkTimer: (any LoopTimer)?
     private var backoff = Backoff(base: .milliseconds(100), cap: .seconds(5))!
     package private(set) var state = LinkStatus.Connection.opening
@@ -53,6 +56,8 @@ package actor WebTransport: LinkTransport {
     private static let transferTimeout = Duration.seconds(60)
     /// The time between two looks of a call whose token another call has requested.
     private static let tokenPause = Duration.milliseconds(20)
+    /// One merchant's refused certificate must not fail a probe; more would not fit its time.
+    private static let probedAccountCountMax = 8
     /// Stands for the connection of a request that the processor has finished. No other order
     /// holds between requests.
     private static let finishedStream: UInt64 = 0
@@ -196,6 +201,7 @@ package actor WebTransport: LinkTransport {
         let countMax = call.service == .reports ? Self.reportByteCountMax : Self.answerByteCountMax
         let isShort = call.service == .payments || call.service == .tokens
         let timeout = max(options.answerTimeout, isShort ? .zero : Self.transferTimeout)
+        if call.service == .payments { silentSince = silentSince ?? loop.now }
         let outcome = await loop.suspend { caller in
             request?.reveal {
                 connection.write($0, answerCountMax: countMax, timeout: timeout, then: caller)
@@ -221,6 +227,7 @@ package actor WebTransport: LinkTransport {
         }
         switch outcome {
         case .answer(let response):
+            if call.service == .payments { silentSince = nil }
             let answer = WebAnswer(
                 to: call.name, status: response.status, body: response.body,
                 completeUntil: call.service == .reports ? completeUntil(response) : nil)
@@ -256,17 +263,48 @@ package actor WebTransport: LinkTransport {
         guard !isStopped, let url = options.web?.addresses[service] else { return nil }
         let key = PoolKey(service: service, certificate: certificate)
         if let pool = pools[key] { return pool }
-        var channels = options.web?.channels
-        certificate?.secret.reveal {
-            channels = channels?.showing(Base64.decoded(Array($0.utf8)) ?? [])
-        }
+        let channels = channels(showing: certificate)
         pools[key] = ConnectionPool(url, channels: channels, parts: parts) { [weak self] failure in
             self?.onLoop { $0.dialled(service, failure: failure) }
         }
         return pools[key]
     }
 
+    private func channels(showing certificate: SecretText?) -> (any ServerChannels)? {
+        var channels = options.web?.channels
+        certificate?.secret.reveal {
+            channels = channels?.showing(Base64.decoded(Array($0.utf8)) ?? [])
+        }
+        return channels
+    }
+
     // MARK: The link's state
+
+    /// Any answer shows that the route works, also one that refuses a key.
+    package func checkAccess() -> ObservedAccess {
+        let isSilent = silentSince.map { loop.now - $0 >= LinkTiming.suspiciousSilence } ?? false
+        return isSilent ? .failing : state.access
+    }
+
+    /// Tries a connection to the server of payments, with its TLS handshake.
+    package func probe() async -> Bool {
+        guard let url = options.web?.addresses[.payments] else { return false }
+        let deadline = loop.now + ReachKeeper.probeTimeout
+        var refused: Set<SecretText?> = []
+        for place in 0..<Self.probedAccountCountMax {
+            checkCount = place
+            let certificate = certificateForCheck
+            guard refused.insert(certificate).inserted else { continue }
+            let pool = ConnectionPool(url, channels: channels(showing: certificate), parts: parts) {
+                _ in
+            }
+            defer { pool.close() }
+            guard let connection = await pool.take(by: deadline) else { continue }
+            await loop.sleep(for: LinkTiming.probeLinger)
+            if connection.isReady { return true }
+        }
+        return false
+    }
 
     /// The refused certificate of one merchant leaves the link up for the others.
     private var isConnected: Bool {
@@ -284,6 +322,7 @@ package actor WebTransport: LinkTransport {
     private func dialled(_ service: WebCall.Service, failure: String?) {
         let (link, region, before) = (options.name, parts.region, state)
         if service == .payments { state = failure == nil || isConnected ? .up : .down }
+        if service == .payments, failure == nil { silentSince = nil }
         if let failure {
             parts.onNotice(
                 before == .up && state == .down

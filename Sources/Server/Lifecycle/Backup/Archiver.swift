@@ -94,6 +94,7 @@ package actor Archiver: LoopActor {
     var lag: Duration { behindSince.map { loop.now - $0 } ?? .zero }
 
     package func start() {
+        shared.onLoop { $0.add(self) }
         keepLog(after: 0)
         wake()
     }
@@ -250,6 +251,9 @@ package actor Archiver: LoopActor {
     {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
+        var isShipped = false
+        node.reach.beginCall(to: .archive)
+        defer { node.reach.endCall(to: .archive, hasFailed: !isShipped && gateway.mayAct) }
         var head: ArchiveHead
         if trustsLastLook, let confirmedAt, loop.now - confirmedAt < parts.interval, let written,
             written.term == gateway.term
@@ -280,6 +284,7 @@ package actor Archiver: LoopActor {
             }
             head.index = first.index + LogIndex(entries.count) - 1
             written = (gateway.term, head)
+            node.reach.noteProgress(at: .archive)
         }
         // The rest is compacted.
         if head.index < end { (head.wholeAfter, head.index) = (end, end) }
@@ -288,6 +293,7 @@ package actor Archiver: LoopActor {
         (written, behindSince) = ((gateway.term, head), nil)
         stored = (catalog.history, head.index)
         keepLog(after: head.index)
+        isShipped = true
         return head
     }
 
@@ -339,7 +345,7 @@ package actor Archiver: LoopActor {
 
     /// To a node that has never written there, an unmounted volume looks like a new destination.
     /// The shard knows better if it has a backup, or descends from an archived shard.
-    private func checkDestination() async throws {
+    func checkDestination() async throws {
         let (topology, group) = (node.confirmedTopology, replica.group)
         let parent = topology.slots.parent(of: group)
         let hasArchivedOrigin: Bool

@@ -23,11 +23,36 @@ package actor NodeArchiver: LoopActor {
     private var resting = RestingHeads()
     private var sleepers: [GroupID: Archiver] = [:]
     private var isRunning = false
+    private var archivers: [Archiver] = []
 
     package init(_ parts: ArchiveParts, _ node: ClusterNode) {
         self.parts = parts
         self.node = node
         loop = node.loop
+    }
+
+    func add(_ archiver: Archiver) {
+        archivers.append(archiver)
+        node.reach.add(.archive, isLive: true) { [weak self] in await self?.probe() ?? false }
+    }
+
+    /// Whether this node's destination is the cluster's, and can be written and read.
+    private func probe() async -> Bool {
+        guard node.maySeal,
+            let archiver = archivers.first(where: { one in
+                one.replica.host.isReplica && !one.onLoop { $0.isExempt }
+            })
+        else { return false }
+        let (name, version) = ("probes/\(node.seat.member.rawValue)", node.version)
+        do {
+            try await archiver.checkDestination()
+            try await run { store in
+                try store.put([], as: name, version: version)
+                _ = try store.require(name)
+                try? store.remove(name)
+            }
+            return true
+        } catch { return false }
     }
 
     /// Writes the layout if it has changed, and once for each backup: under its key, and for at
@@ -75,12 +100,16 @@ package actor NodeArchiver: LoopActor {
             resting.heads[history] = head
         }
         guard !sleepers.isEmpty else { return }
+        var hasFailed = false
+        node.reach.beginCall(to: .archive)
+        defer { node.reach.endCall(to: .archive, hasFailed: hasFailed) }
         do {
             try await writeLayout()
             try await run { [resting, seat = node.seat] in
                 try resting.write(to: $0, as: seat.member, of: seat.cluster)
             }
         } catch {
+            hasFailed = true
             // A shard's own rounds report the failure, and its duration.
             await groups.lazy.compactMap { [sleepers] in sleepers[$0] }.first?.wake()
         }

@@ -19,6 +19,9 @@ struct InboxFolder: Sendable {
     private(set) var changing: [String] = []
     /// The place in the listing at which the next look checks files that were dealt with.
     private var turn = 0
+    private var hadFiles = false
+    /// Whether the folder is gone, as with an unmounted volume.
+    private(set) var hasVanished = false
 
     /// Ignored: files of transfer programs, and documents beside the files.
     private static let otherEndings = [
@@ -44,6 +47,8 @@ struct InboxFolder: Sendable {
         throws -> (changed: [String], quiet: [String])
     {
         let names = try exchange.list(source.folder.incoming)
+        hadFiles = hadFiles || !names.isEmpty
+        hasVanished = try hadFiles && names.isEmpty && !source.folder.isPresent(in: exchange)
         let listed = Set(names)
         var (changed, quiet) = (files.keys.filter { !listed.contains($0) }, [String]())
         for name in changed { files[name] = nil }

@@ -30,6 +30,7 @@ actor InboxReader: LoopActor {
     private let source: ClearingSource
     private let makeReader: @Sendable () -> any ForeignReader
     private let exchange: ExchangeParts
+    private let reach: ReachKeeper
     /// Loop only.
     private let shards: @Sendable () -> ShardView
     /// The view of this round: lines are sorted and delivered under one map.
@@ -58,7 +59,7 @@ actor InboxReader: LoopActor {
     init?(
         _ source: ClearingSource, _ exchange: ExchangeParts,
         shards: @escaping @Sendable () -> ShardView,
-        loop: any NodeLoop, served: @escaping @Sendable () -> [Int],
+        reach: ReachKeeper, served: @escaping @Sendable () -> [Int],
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         guard let makeReader = source.makeReader else { return nil }
@@ -66,12 +67,13 @@ actor InboxReader: LoopActor {
         self.makeReader = makeReader
         self.exchange = exchange
         self.shards = shards
-        self.loop = loop
+        self.reach = reach
+        loop = reach.loop
         self.served = served
         self.onNotice = onNotice
         folder = InboxFolder(source)
-        pace = ClearingPace(at: loop.now)
-        retriedAt = loop.now
+        pace = ClearingPace(at: reach.loop.now)
+        retriedAt = reach.loop.now
     }
 
     func start() {
@@ -140,6 +142,9 @@ actor InboxReader: LoopActor {
 
     /// Returns the reason why the folder cannot be listed.
     private func look(for places: [Int]) async -> String? {
+        var hasFailed = true
+        reach.beginCall(to: source.inbox)
+        defer { reach.endCall(to: source.inbox, hasFailed: hasFailed) }
         let outcome = await exchange.run { [folder, watched = Set(scans.keys), now = loop.now] in
             var after = folder
             let found = try after.look(in: $0, watched: watched, at: now)
@@ -147,6 +152,7 @@ actor InboxReader: LoopActor {
         }
         let found: (changed: [String], quiet: [String])
         do { (folder, found) = try outcome.get() } catch { return "\(error)" }
+        hasFailed = folder.hasVanished
         let isRetry = loop.now - retriedAt >= Self.retryInterval
         if isRetry {
             retriedAt = loop.now

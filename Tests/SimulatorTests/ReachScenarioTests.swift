@@ -1,0 +1,9 @@
+import Simulator
+import Testing
+
+@Suite struct ReachScenarioTests {
+    @Test("links follow the routes, settle without any, and return home after a proof")
+    func followsRoutes() throws {
+        #expect(try ReachScenario.run(seed: 1) == [])
+    }
+}
