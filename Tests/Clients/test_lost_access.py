@@ -59,8 +59,9 @@ def test_a_payout_is_paid_through_the_only_node_with_the_banks_folder(site: Site
     eventually(lambda: any(it.amount for it in cluster.v1.balance.retrieve().available))
     payout = cluster.v1.payouts.create({"amount": 1000, "currency": "usd"}).id
 
-    number = must("merchants", "show", merchant, *cluster.asked)["shard"]
-    busy = (link_owner(cluster), cluster.page("eu-1")["shards"][number].get("leader"))
+    slot, shards = int(merchant.removeprefix("acct_")[:3], 32), cluster.page("eu-1")["shards"]
+    number = next(it["shard"] for it in shards if slot <= int(it["slots"].split("-")[1]))
+    busy = (link_owner(cluster), shards[number].get("leader"))
     able = next(name for name in cluster.names if name not in busy)
     del points[able]
     for point in points.values():

@@ -158,10 +158,11 @@ package actor ReachKeeper: LoopActor, AskHandler {
             guard suspects.allSatisfy({ access[$0]?.isSuspect == true }) else { return }
             guard var lacking = await ask(peer, toProbe: suspects) else { continue }
             if lacking.count < suspects.count {
-                let further = others.filter {
-                    !$0.isExclusive || book.isDoubted(peer, for: $0.counterpart)
+                let spared = others.filter(\.isExclusive).map(\.counterpart).filter {
+                    !book.isDoubted(peer, for: $0)
                 }
-                guard let more = await ask(peer, toProbe: further.map(\.counterpart)) else {
+                let further = others.map(\.counterpart).filter { !spared.contains($0) }
+                guard let more = await ask(peer, toProbe: further, sparing: spared) else {
                     continue
                 }
                 (lacking, isReached) = (lacking + more, true)
@@ -248,17 +249,19 @@ package actor ReachKeeper: LoopActor, AskHandler {
     // MARK: Probes
 
     /// Returns those that the peer does not reach; nil without its answer.
-    private func ask(_ peer: MemberID, toProbe wanted: [Counterpart]) async -> [Counterpart]? {
-        guard !wanted.isEmpty else { return [] }
+    private func ask(
+        _ peer: MemberID, toProbe wanted: [Counterpart], sparing spared: [Counterpart] = []
+    ) async -> [Counterpart]? {
+        guard !wanted.isEmpty || !spared.isEmpty else { return [] }
         let outcome = await activeNode?.ask(
-            peer, of: Self.group, ReachAsk(wanted: wanted).encoded,
+            peer, of: Self.group, ReachAsk(wanted: wanted, spared: spared).encoded,
             deadline: loop.now + Self.probeTimeout + Self.askSlack)
         guard case .answer(let bytes)? = outcome, let found = try? ReachFinding(encoded: bytes)
         else { return nil }
         for counterpart in wanted where !found.lacking.contains(counterpart) {
             book.noteProof(of: counterpart, by: peer, at: loop.now)
         }
-        return wanted.filter(found.lacking.contains)
+        return (wanted + spared).filter(found.lacking.contains)
     }
 
     /// Returns those that this node does not reach in time, or does not have in its file.
@@ -296,21 +299,25 @@ package actor ReachKeeper: LoopActor, AskHandler {
         for finding in ask.findings where node.members[finding.member] != nil {
             book.note(finding, at: loop.now)
         }
-        return .answer(ReachFinding(node.seat.member, lacking: await probe(ask.wanted)).encoded)
+        let lacking = await probe(ask.wanted) + ask.spared.filter { book.weights[$0] == nil }
+        return .answer(ReachFinding(node.seat.member, lacking: lacking).encoded)
     }
 }
 
-/// Answered by a `ReachFinding` about the wanted counterparts.
+/// Answered by a `ReachFinding`.
 private struct ReachAsk {
     var wanted: [Counterpart] = []
+    /// Not probed: they only have to be in the file.
+    var spared: [Counterpart] = []
     var findings: [ReachFinding] = []
 }
 
 extension ReachAsk: BinaryCodable {
-    func encode(to writer: inout ByteWriter) { writer.fields(wanted, findings) }
+    func encode(to writer: inout ByteWriter) { writer.fields(wanted, spared, findings) }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
         wanted = try reader.field()
+        spared = try reader.field()
         findings = try reader.field()
     }
 }
