@@ -644,8 +644,8 @@ let package = Package(
             of: "Gateway",
             [
                 "Archive", "CAllocations", "CardFiles", "CardText", "Clearing", "Cluster",
-                "Connectors", "Deliveries", "Dialects", "Environment",
-                "FraudLab", "ISO8583", "Insight", "Law", "Lifecycle", "Links", "Node", "Packs",
+                "Connectors", "Deliveries", "Dialects", "Environment", "FraudLab", "ISO8583",
+                "Insight", "Keyring", "Law", "Lifecycle", "Links", "Node", "Packs",
                 "Payments", "Primitives", "Queries", "Requests", "Resilience", "Risk", "Rules",
                 "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",
             ]),

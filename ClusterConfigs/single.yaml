@@ -210,6 +210,8 @@ test_mode:
 #   # A folder that all nodes of the jurisdiction share, or s3://BUCKET/PREFIX.
 #   destination: /mnt/backups
 #   every_hours: 24
+#   # Apart from the backups. Without it, key rotations wait for sunny backup keyring.
+#   keyring: {destination: /mnt/keyring}
 
 # /livez, /readyz and /metrics for the network: docs/operate/monitoring.md.
 # monitoring:

@@ -370,9 +370,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The kept keyring is out of date, and may not open the backups. Run sunny backup keyring.
-          description: The keyring in the safe is out of date. Run `sunny backup keyring`.
+            The kept keyring is out of date, and a rotation may wait. Run sunny backup keyring.
+          description: >-
+            The keyring in the safe is out of date, and a key rotation may wait for it. Run
+            `sunny backup keyring`, or set `backup.keyring.destination`.
           runbook: docs/reference/alerts.md#sunnykeyringcopyold
+      - alert: SunnyKeyringDestinationDown
+        expr: sunny_keyring_destination_failing == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot copy the keyring. Run sunny doctor."
+          description: >-
+            A node cannot use `backup.keyring.destination`, so key rotations wait. `sunny doctor`
+            has the reason.
+          runbook: docs/reference/alerts.md#sunnykeyringdestinationdown
       - alert: SunnyCertificateEnding
         expr: |
           sunny_certificate_end_seconds - time() < 6 * 3600

@@ -30,7 +30,7 @@ banks: [{name: bank, mode: test, folder: bank}]
 merchants:
   - {id: acct_0000000000000demo, mode: test,
     secret_key_digests: [75d2a205ea1ce216147f1f2f2b752639a8d1944fd8c73de937483af26800f5f3]}
-backup: {destination: "s3://sample/backups"}
+backup: {destination: "s3://sample/backups", keyring: {destination: "s3://keys"}}
 lake: {destination: "s3://sample/lake"}
 traces: {endpoint: "http://127.0.0.1:4318"}
 firewall: {countries: countries.mmdb}

@@ -48,6 +48,7 @@ SERIES_ALERTS = {
     "LakeBehind": ("sunny_lake_lag_seconds", "20+0", "0+15"),
     "BackupDestinationDown": ("sunny_backup_destination_up", "1+0", "0+0"),
     "KeyringCopyOld": ("sunny_keyring_copy_current", "1+0", "0+0"),
+    "KeyringDestinationDown": ("sunny_keyring_destination_failing", "0+0", "1+0"),
     "CertificateEnding": ("sunny_certificate_end_seconds", "86400+15", "86400+0"),
     "CertificateAging": (NOT_AFTER % "https", "140000+0", "120000+0"),
     "OperatorCertificateAging": (NOT_AFTER % "operator/anna", "140000+0", "120000+0"),

@@ -166,7 +166,7 @@ def test_a_hole_in_the_log_makes_the_next_backup_a_full_one(site: Site) -> None:
     eventually(lambda: "the destination has lost the log" in cluster.log("eu-1"))
 
 
-def test_a_metric_says_when_the_kept_keyring_is_out_of_date(site: Site, tmp_path: Path) -> None:
+def test_a_rotation_waits_for_the_copy_of_the_keyring(site: Site, tmp_path: Path) -> None:
     cluster = SiteCluster(site).start()
 
     def await_current(value: int) -> None:
@@ -177,13 +177,20 @@ def test_a_metric_says_when_the_kept_keyring_is_out_of_date(site: Site, tmp_path
     assert must(*keep, tmp_path / "safe")["keys"] == [1]
     refused(75, "vault", "rotate", "--timeout", 0, *cluster.asked)
     await_current(0)
-    eventually(lambda: "key activated" in cluster.log("eu-1"))
+    eventually(lambda: must("vault", "status", *cluster.asked)["awaits_keyring_copy"])
     backup = cluster.back_up()
+    assert not must("backup", "verify", backup, "--config", *cluster.files)["is_keyring_kept"]
+    # Meanwhile the safe of the first day opens every backup.
+    copy = SiteCluster(site, like=cluster)
+    shutil.copy(tmp_path / "safe/keyring", copy.shop / "eu-1/data")
+    must("backup", "verify", backup, "--config", *copy.files)
+    assert "key activated" not in cluster.log("eu-1")
+
     assert "name a folder elsewhere" in refused(64, *keep, site.backups / "keys")
     assert must(*keep, tmp_path / "safe")["keys"] == [1, 2]
     await_current(1)
-
-    copy = SiteCluster(site, like=cluster)
+    eventually(lambda: "key activated" in cluster.log("eu-1"), within=60)
+    backup = cluster.back_up()
     shutil.copy(tmp_path / "safe/keyring", copy.shop / "eu-1/data")
     must("backup", "verify", backup, "--config", *copy.files)
     stranger = SiteCluster(site).files

@@ -317,7 +317,7 @@ def test_a_credential_outlives_a_rotation_a_lost_quorum_and_a_restore(
     )
     for file in original.files:
         original.configure(file, **original.sections)
-    original.start()
+    original.copy_keyring_to(site.folder / "keyrings").start()
     assert give(f"api_key={LIVE_KEY}", "set", STRIPE, *original.asked).returncode == 0
     first = listed(*original.asked)
 

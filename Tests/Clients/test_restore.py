@@ -129,7 +129,7 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
 
 @pytest.mark.long
 def test_the_log_goes_on_under_the_next_leader_and_behind_a_rotation(site):
-    original = SiteCluster(site, *THREE).start()
+    original = SiteCluster(site, *THREE).copy_keyring_to(site.folder / "keyrings").start()
     original.back_up()
     for amount, name in enumerate(original.names, 800):
         original.pay(amount)

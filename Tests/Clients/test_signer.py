@@ -285,9 +285,11 @@ def test_a_node_without_its_signer_says_so_until_the_operator_renews(tmp_path: P
         eventually(lambda: "certificate expires soon" in cluster.log("eu-1"), within=60)
         eventually(lambda: "certificate expired" in cluster.log("eu-1"), within=60)
         done = run("config", "check", cluster.shop / "eu-1" / "node.yaml")
-        assert done.returncode == 78
+        # Without peers the node would start, so this is a warning.
+        assert done.returncode == 0
         assert "sunny cluster renew" in done.stderr
         assert run("cluster", "renew", cluster.shop).returncode == 0
-        assert run("config", "check", cluster.shop / "eu-1" / "node.yaml").returncode == 0
+        done = run("config", "check", cluster.shop / "eu-1" / "node.yaml")
+        assert (done.returncode, done.stderr) == (0, "")
     finally:
         cluster.kill(*cluster.names)

@@ -4,7 +4,7 @@ import Primitives
 import Synchronization
 import Testing
 
-private final class MemoryObjects: ObjectStore {
+final class MemoryObjects: ObjectStore {
     private let objects = Mutex<[String: [UInt8]]>([:])
     /// Runs once, just before the first write into a folder: another cluster's step.
     let beforePut = Mutex<(folder: String, step: @Sendable () throws -> Void)?>(nil)
@@ -28,10 +28,12 @@ private final class MemoryObjects: ObjectStore {
 
 private struct PlainSealer: Sealer, SealingKey {
     let fingerprint: UInt64 = 1
-    let sealingVersion: UInt32 = 1
-    let versions: [UInt32] = [1]
+    var sealingVersion: UInt32 = 1
+    var versions: [UInt32] { [sealingVersion] }
 
-    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? { self }
+    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? {
+        version == sealingVersion ? self : nil
+    }
 
     func seal(_ payload: [UInt8], number: UInt64, beside: [UInt8]) -> [UInt8] {
         payload + [UInt8](repeating: 0, count: Seal.byteCount)
@@ -71,6 +73,19 @@ struct TakeoverTests {
     private func refusal(_ step: () throws -> Void) -> String {
         do { try step() } catch { return "\(error)" }
         return ""
+    }
+
+    @Test("a declaration under a destroyed key promises nothing, and stops no adoption")
+    func oldDeclaration() throws {
+        try archive.write(linksArchivedFirst: ["host"], in: "original")
+        let store = SealedStore(
+            objects: objects, cluster: "shop", sealer: PlainSealer(sealingVersion: 3),
+            random: Samples.Chance(seed: 1))
+        let later = ShardArchive(group: GroupID(0), store: store)
+        try later.write(ArchiveHead(), of: "original")
+        let takeover = Takeover(
+            of: "original", by: "copy", in: later, at: Timestamp(milliseconds: 1))
+        #expect(try takeover.linksArchivedFirst().isEmpty)
     }
 
     @Test("marks the original only when it shuts it out, and takes that back")

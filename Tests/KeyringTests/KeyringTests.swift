@@ -44,6 +44,28 @@ struct KeyringTests {
         #expect([1, 2].map(retired.reviving) == [active, retired])
     }
 
+    @Test("a key without a copy seals nothing, no backup needs it, and older keys still end")
+    func waiting() {
+        #expect(staged.advanced(by: [report(staged)], isRecoverable: false, at: day(30)) == staged)
+        #expect(staged.versionsInUse == 1...1 && staged.withoutStaged == first)
+        let third = retired.staging(key(3), at: day(60))!
+        let later = third.advanced(by: [report(third, on: 65)], isRecoverable: false, at: day(65))
+        #expect(later == destroyed.staging(key(3), at: day(60)))
+        #expect(KeyPolicy().erasureDate(of: staged, at: day(31)) == day(95))
+        #expect(KeyPolicy().erasureDate(of: staged, at: day(400)) == day(435))
+    }
+
+    @Test("a copy replaces only those of its own past")
+    func copies() {
+        for (old, new) in [(first, staged), (staged, destroyed), (first, destroyed)] {
+            #expect(new.replaces(old) && !old.replaces(new))
+        }
+        let rival = first.staging(key(3), at: day(30))!
+        #expect(!rival.replaces(staged) && !destroyed.replaces(rival))
+        let rewrapped = active.rewrapped { key($0[0] + 9) }.marked(wrappingVersion: 2, at: day(31))
+        #expect(rewrapped.replaces(active) && !active.replaces(rewrapped))
+    }
+
     @Test("one node holds each step back")
     func consent() {
         let holders = [

@@ -16,8 +16,9 @@ private func makeFolder() -> String {
 }
 
 /// The file of the node `eu-1` of the cluster `three`, whose certificate is in `folder`.
-private func file(in folder: String) throws -> NodeFile {
-    try NodeFile(
+private func file(in folder: String, isAlone: Bool = false) throws -> NodeFile {
+    let mark = isAlone ? "#" : "-"
+    return try NodeFile(
         path: folder + "/node.yaml",
         text: """
             cluster:
@@ -25,8 +26,8 @@ private func file(in folder: String) throws -> NodeFile {
               id: 1
               nodes:
                 - {name: eu-1, id: 1, region: eu, address: "10.0.0.1:1"}
-                - {name: us-1, id: 2, region: us, address: "10.0.0.2:1"}
-                - {name: ap-1, id: 3, region: ap, address: "10.0.0.3:1"}
+                \(mark) {name: us-1, id: 2, region: us, address: "10.0.0.2:1"}
+                \(mark) {name: ap-1, id: 3, region: ap, address: "10.0.0.3:1"}
               tls:
                 folder: .
             environment: development
@@ -86,6 +87,18 @@ func refusesExpiredCertificate() throws {
         let found = try #require(try refusal(of: folder, at: moment))
         #expect(found.what.contains("the certificate is valid from 2026-09-21"), "\(found)")
         #expect(found.what.contains("until 2026-12-20"), "\(found)")
+    }
+}
+
+@Test("A node without peers takes its expired certificate, also after the authority's end")
+func takesExpiredCertificateAlone() throws {
+    let folder = makeFolder()
+    _ = try issue(to: folder)
+    let alone = try file(in: folder, isAlone: true)
+    for days in [-1, 91, 4000] as [Int64] {
+        let moment = now.advanced(byMilliseconds: days * 86_400_000)
+        let channels = try? NodeCertificate.channels(of: alone) { moment }
+        #expect((channels != nil) == (days > 0))
     }
 }
 

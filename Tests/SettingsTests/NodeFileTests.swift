@@ -79,6 +79,17 @@ func mistakenPaths() {
     }
 }
 
+@Test(
+    "The keyring's destination is apart from the backups and the data",
+    arguments: [
+        ("/b", "/b2", true), ("/b", "/b/", false), ("/b", "/k/../b/./k", false),
+        ("/b", "data/k", false), ("s3://b/one", "s3://b/two", false), ("s3://b", "s3://k", true),
+    ])
+func keyringDestinations(backups: String, keyring: String, isRight: Bool) {
+    let section = "\nbackup:\n  destination: \(backups)\n  keyring:\n    destination: \(keyring)\n"
+    #expect((failure(of: sound + section) == nil) == isRight)
+}
+
 @Test("A configuration is read as it is written")
 func readsSoundFile() throws {
     let file = try NodeFile(path: "etc/node.yaml", text: sound)

@@ -36,6 +36,9 @@ final class CertificateWatch: Sendable {
         if case .bucket(let bucket)? = file.backup?.destination {
             paths["backup.authorities"] = bucket.authorities
         }
+        if case .bucket(let bucket)? = file.backup?.keyring {
+            paths["backup.keyring.authorities"] = bucket.authorities
+        }
         trusted = paths.compactMapValues(Self.lastLife)
         let path = file.operators.authorities
         operatorAuthorities = path == file.credentials?.files.authorities ? nil : path

@@ -9,6 +9,7 @@ import Logging
 import MerchantAPI
 import Node
 import NodeTLS
+import Primitives
 import Settings
 import Topology
 import Transport
@@ -103,6 +104,11 @@ struct ConfigCheckCommand: ParsableCommand {
         for link in node.configuration.links {
             warnings += HostLinkFiles.warnings(
                 of: link, files?.hostLinks.channels[link.name], now: CivilClock.now)
+        }
+        if let end = files?.channels?.validUntil, end <= CivilClock.now {
+            warnings.append(
+                "the node's certificate has expired, so no peer or edge can connect: "
+                    + "run sunny cluster renew")
         }
         return (files?.channels, warnings)
     }

@@ -10,6 +10,15 @@ import Settings
 import Telemetry
 
 extension NodeFile {
+    /// Nil without backups.
+    func keyringCopies(
+        _ archive: (any ObjectStore)?, _ vault: NodeVault, on worker: (any BlockingWorker)?
+    ) throws(CommandFailure) -> NodeEnvironment.KeyringCopies? {
+        guard let archive, let worker else { return nil }
+        let record = KeptKeyring(archive, cluster: clusterName, vault: vault)
+        return (record, try keyringDestination(isNode: true), worker)
+    }
+
     /// The destination of a node that starts; nil without one. A thread watches it from now on,
     /// also while the node leads no shard.
     func openArchive(_ vault: NodeVault, metrics: MetricRegistry, logger: Logger)

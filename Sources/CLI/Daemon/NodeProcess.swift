@@ -101,7 +101,7 @@ struct NodeProcess: Sendable {
                 ThisProcess.paceWritesOfThisThread()
             } then: { _ in
             }
-            archivists = try (objects == nil ? [] : ["archive", "backup"]).map {
+            archivists = try (objects == nil ? [] : ["archive", "backup", "keyring"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
             configuration = try files.hostLinks.configuration(on: loop)
@@ -133,6 +133,7 @@ struct NodeProcess: Sendable {
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
+        environment.keyringCopies = try file.keyringCopies(objects, vault, on: archivists.last)
         archiveProbe = ArchiveProbe(environment, cluster: configuration.backup.cluster)
         environment.tracer = tracer
         if let proxy = files.proxy {

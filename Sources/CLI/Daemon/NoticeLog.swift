@@ -146,6 +146,12 @@ final class NoticeLog: Sendable {
             logger.error("vault unavailable; rejecting cards", metadata: ["reason": "\(error)"])
         case .available: logger.info("vault available again")
         case .keyStaged(let version): tell("key staged", version)
+        case .keyAwaitsCopy(let version):
+            logger.warning(
+                "key rotation waits for a copy of the keyring",
+                metadata: ["version": "\(version)", "remedy": "sunny backup keyring"])
+        case .keyringNotCopied(let reason):
+            logger.error("keyring not copied", metadata: ["reason": "\(reason)"])
         case .keyActivated(let version): tell("key activated", version)
         case .keyRetired(let version): tell("key retired", version)
         case .keyDestroyed(let version): tell("key destroyed", version)

@@ -61,6 +61,11 @@ struct StoreCheck {
                 _ = try backup.open(dataFolder: folder, isNode: false)
             }
         }
+        if file.backup?.keyring.map(Self.lacksVariables) == true {
+            warnings.append(Self.noKeys("backup.keyring"))
+        } else {
+            _ = try file.keyringDestination(isNode: false)
+        }
         if let lake = file.lake {
             if Self.lacksVariables(lake.destination) {
                 warnings.append(Self.noKeys("lake"))

@@ -7,11 +7,14 @@ struct VaultVitals: Encodable, Sendable {
     /// Nil without an HSM key.
     let hsmKeyDays: Int?
     let encryptionKeyDays: Int
+    /// Nil unless a rotation waits.
+    let awaitsKeyringCopy: Bool?
 
     private static let info = "sunny_vault_info"
     private static let hsmKey = "sunny_vault_hsm_key_created_seconds"
     private static let encryptionKey = "sunny_vault_encryption_key_created_seconds"
-    static let metrics = [info, hsmKey, encryptionKey]
+    private static let copy = "sunny_keyring_copy_awaited"
+    static let metrics = [info, hsmKey, encryptionKey, copy]
 
     /// Nil for a node of an older release.
     init?(_ vitals: Vitals) {
@@ -22,5 +25,6 @@ struct VaultVitals: Encodable, Sendable {
         self.mechanism = mechanism
         hsmKeyDays = vitals.sum(Self.hsmKey) > 0 ? days(Self.hsmKey) : nil
         encryptionKeyDays = days(Self.encryptionKey)
+        awaitsKeyringCopy = vitals.sum(Self.copy) > 0 ? true : nil
     }
 }

@@ -25,7 +25,12 @@ public struct KeyPolicy: Hashable, Sendable {
 
     /// The planned destruction of the last key that has sealed data until now.
     public func erasureDate(of keyring: Keyring, at now: Timestamp) -> Timestamp {
-        expiry(after: max(now, rotationDate(of: keyring)))
+        expiry(after: copyDate(of: keyring, at: now))
+    }
+
+    /// The day by which a rotation needs its copy of the keyring, for `erasureDate` to hold.
+    public func copyDate(of keyring: Keyring, at now: Timestamp) -> Timestamp {
+        max(now, rotationDate(of: keyring))
     }
 
     private func expiry(after time: Timestamp) -> Timestamp {
@@ -48,29 +53,35 @@ public struct KeyPolicy: Hashable, Sendable {
 }
 
 extension Keyring {
+    /// Whether each of these nodes has the newest key.
+    public func isShared(by reports: [KeyReport]) -> Bool {
+        reports.allSatisfy { $0.isConfirmed && $0.keyring.newest.wrappedKey == newest.wrappedKey }
+    }
+
     /// Takes the next step that the nodes allow.
     ///
-    /// - Parameter reports: of all nodes of the jurisdiction, this one among them.
-    public func advanced(by reports: [KeyReport], at now: Timestamp) -> Keyring {
-        guard
-            reports.allSatisfy({
-                $0.isConfirmed && $0.keyring.newest.wrappedKey == newest.wrappedKey
-            })
-        else { return self }
+    /// - Parameters:
+    ///   - reports: of all nodes of the jurisdiction, this one among them.
+    ///   - isRecoverable: false keeps a staged key waiting. Older keys still end on their dates.
+    public func advanced(by reports: [KeyReport], isRecoverable: Bool = true, at now: Timestamp)
+        -> Keyring
+    {
+        guard isShared(by: reports) else { return self }
         var next = self
-        if newest.stage == .staged {
+        if newest.stage == .staged, isRecoverable {
             next.versions[versions.count - 1].stage = .active
             return next
         }
         let isResealed = reports.allSatisfy {
-            $0.count?.goal.sealing == newest.number && $0.count?.residue.isZero == true
+            $0.count?.goal.sealing == sealing.number && $0.count?.residue.isZero == true
         }
         guard isResealed else { return self }
-        for place in versions.indices.dropLast() where versions[place].stage <= .active {
+        for place in versions.indices
+        where versions[place].number < sealing.number && versions[place].stage <= .active {
             next.versions[place].stage = .retired(at: now)
         }
         let unneeded = reports.map(\.unneededThrough).min() ?? 0
-        next.versions.removeAll { $0.number <= unneeded && $0.number < newest.number }
+        next.versions.removeAll { $0.number <= unneeded && $0.number < sealing.number }
         return next
     }
 }

@@ -2,7 +2,8 @@ public import Primitives
 
 // The data keys of one jurisdiction, wrapped by its key-encryption key.
 //
-//   staged ── every node has it ──▶ active ── a newer one is active, and no node counts data ──▶
+//   staged ── every node has it, and backups have a copy to recover it from ──▶
+//   active ── a newer one is active, and no node counts data ──▶
 //   retired ── its backups have expired, and no node counts data ──▶ destroyed (removed)
 //
 // Every version opens; the newest active one seals. Each node keeps the keyring in a file, outside
@@ -67,9 +68,28 @@ public struct Keyring: Hashable, Sendable {
     /// Whether a version is staged, or an older one is not retired yet.
     public var isRotating: Bool { versions.count { $0.stage <= .active } > 1 }
 
-    /// The versions that present data may be sealed under.
+    /// The versions that present data may be sealed under. A backup must not need a staged one.
     public var versionsInUse: ClosedRange<UInt32> {
-        versions.first { $0.stage <= .active }!.number...newest.number
+        versions.first { $0.stage <= .active }!.number...sealing.number
+    }
+
+    /// Without a staged version, which may still lose to another node's.
+    public var withoutStaged: Keyring {
+        var next = self
+        next.versions.removeAll { $0.stage == .staged }
+        return next
+    }
+
+    /// Whether a copy of this keyring makes one of the other unnecessary: it has each of the
+    /// other's keys or has destroyed it, and has none that the other has destroyed.
+    public func replaces(_ other: Keyring) -> Bool {
+        guard oldest.number >= other.oldest.number, newest.number >= other.newest.number else {
+            return false
+        }
+        guard isKin(of: other) else { return supersedes(other) }
+        return other.versions.allSatisfy { old in
+            old.number < oldest.number || versions.contains { $0.wrappedKey == old.wrappedKey }
+        }
     }
 
     /// For restored data: its retired versions are in use again, until it is resealed.

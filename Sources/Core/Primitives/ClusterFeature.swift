@@ -215,8 +215,6 @@ public enum ClusterFeature: Hashable, Sendable {
     case adoptionFacts
     /// Duties that move to a node which reaches their counterpart.
     case reachability
-    /// Keys that seal nothing before they can be recovered.
-    case recoverableKeys
     /// The mark of an upgrade, apart from the operators' switches.
     case upgradeMarks
 
@@ -257,7 +255,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .billing: .twentyThird
         case .moving: .twentyFourth
         case .leanPayments: .twentyFifth
-        case .adoptionFacts, .reachability, .recoverableKeys, .upgradeMarks: .twentySixth
+        case .adoptionFacts, .reachability, .upgradeMarks: .twentySixth
         }
     }
 }

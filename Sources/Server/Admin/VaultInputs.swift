@@ -25,6 +25,9 @@ package struct ErasureAnswer: Codable, Sendable {
     package var sharedFiles: [String]?
     /// The planned destruction of the last key that opens older copies of the data.
     package var backupsUnreadableFrom: String?
+    /// Set where that date depends on an operator: it moves by each day that the next rotation
+    /// waits for its copy of the keyring after this one.
+    package var keyringCopyDue: String?
 }
 
 /// The answer to an order for new HSM keys or a new key-encryption key: the state to wait for.
@@ -97,6 +100,10 @@ package struct ErasureInput: AdminInput {
             let planned = status.policy.erasureDate(of: status.keyring, at: status.now)
             answer.backupsUnreadableFrom = CivilText.text(
                 await call.node.backups.recordedBackups().map(\.expires).reduce(planned, max))
+            if status.copy.isManual || status.copy.isAwaited || status.copy.failure != nil {
+                answer.keyringCopyDue = CivilText.text(
+                    status.policy.copyDate(of: status.keyring, at: status.now))
+            }
         }
         return ChangeAnswer(json: answer)
     }

@@ -104,6 +104,10 @@ package struct VaultPage: Codable, Sendable {
     package let sealingVersion: UInt32
     package let isRotating: Bool
     package let nextRotation: String
+    /// Whether the staged key waits for a copy of the keyring; nil at an older release.
+    package let awaitsKeyringCopy: Bool?
+    /// Nil unless `backup.keyring.destination` fails.
+    package let keyringCopyFailure: String?
     package let keys: [Key]
     package let nodes: [Member]
 
@@ -115,6 +119,7 @@ package struct VaultPage: Codable, Sendable {
         failure = status.failure?.description
         sealingVersion = keyring.sealing.number
         isRotating = keyring.isRotating
+        (awaitsKeyringCopy, keyringCopyFailure) = (status.copy.isAwaited, status.copy.failure)
         nextRotation = CivilText.text(status.policy.rotationDate(of: keyring))
         var wrapping = Key(
             "key-encryption", "AES-256-KW", keyring.check, keyring.wrappingCreated, now: now)

@@ -140,10 +140,13 @@ package struct ShardArchive: Sendable {
         try put(writer.bytes, as: "archived-first/\(history)")
     }
 
+    /// A declaration whose key is destroyed promises nothing.
     func linksArchivedFirst(in history: String) throws -> [String] {
-        guard let bytes = try store.get(path("archived-first/\(history)")) else { return [] }
-        var reader = ByteReader(bytes)
-        return try reader.field()
+        do {
+            guard let bytes = try store.get(path("archived-first/\(history)")) else { return [] }
+            var reader = ByteReader(bytes)
+            return try reader.field()
+        } catch let error as ArchiveError where error.isForeign { return [] }
     }
 
     // MARK: Rows

@@ -64,6 +64,11 @@ public struct NodeEnvironment: Sendable {
     /// The destination of backups, with a thread for logs and one for base copies.
     public var archive:
         (objects: any ObjectStore, logs: any BlockingWorker, bases: any BlockingWorker)?
+    package typealias KeyringCopies = (
+        record: KeptKeyring, destination: KeyringDestination?, worker: any BlockingWorker
+    )
+    /// Nil without backups, where a new key waits for no copy.
+    package var keyringCopies: KeyringCopies?
     /// Nil without the Core Rule Set.
     public var inspector: (any RequestInspector)?
     /// Nil without files of countries and networks.

@@ -209,6 +209,12 @@ package actor NodeMetrics: NodePart {
             "sunny_vault_rotating", "1 during a key rotation.",
             status.keyring.isRotating || isReplacing)
         found.report(
+            "sunny_keyring_copy_awaited", "1 while a key rotation waits for a copy of the keyring.",
+            status.copy.isAwaited)
+        found.report(
+            "sunny_keyring_destination_failing",
+            "1 while the node cannot use the keyring's destination.", status.copy.failure != nil)
+        found.report(
             "sunny_vault_info", "The mechanism that protects the key-encryption key.",
             by: "mechanism",
             [status.custody.place.mechanism: 1])

@@ -73,6 +73,10 @@ public struct ModelledFile: Sendable {
     ) {
         tree["node"]?["machine"] = machine.map { .text($0) }
         tree["node"]?["jurisdiction"] = .text(node.profile.jurisdiction)
+        // A keyring stays within its jurisdiction.
+        if node.profile.jurisdiction != model.configuration.jurisdiction {
+            tree["backup"]?["keyring"] = nil
+        }
         guard known.contains(where: { $0.profile.jurisdiction != node.profile.jurisdiction })
         else { return }
         let founding = model.plan.shardSets(shardCount: model.configuration.shardCount)

@@ -10,14 +10,16 @@ public enum NodeCertificate {
     /// The channels of a node; nil for one that is alone. Blocks.
     ///
     /// - Throws: `CommandFailure` of `badConfiguration` when a file is missing, the certificate is
-    ///   not valid now, or is another node's.
+    ///   not valid now, or is another node's. A node whose file lists no peer needs no handshake
+    ///   to serve, so its certificate may have expired.
     public static func channels(
         of file: NodeFile, wallTime: @escaping @Sendable () -> Timestamp
     ) throws(CommandFailure) -> TLSChannels? {
         guard let credentials = file.credentials else { return nil }
         let own = file.plan.own.profile
         let expected = NodeIdentity(cluster: file.clusterName, region: own.region, name: own.name)
-        return try channels(credentials, of: expected!, wallTime)
+        return try channels(
+            credentials, of: expected!, mayBeExpired: file.plan.others.isEmpty, wallTime)
     }
 
     /// The same for an edge.
@@ -28,12 +30,13 @@ public enum NodeCertificate {
     }
 
     private static func channels(
-        _ credentials: NodeFile.Credentials, of expected: NodeIdentity,
+        _ credentials: NodeFile.Credentials, of expected: NodeIdentity, mayBeExpired: Bool = false,
         _ wallTime: @escaping @Sendable () -> Timestamp
     ) throws(CommandFailure) -> TLSChannels {
         let channels: TLSChannels
         do {
-            channels = try TLSChannels(files: credentials.files, wallTime: wallTime)
+            channels = try TLSChannels(
+                files: credentials.files, mayBeExpired: mayBeExpired, wallTime: wallTime)
         } catch {
             throw failure(error, credentials, isOfEdge: expected.isEdge)
         }

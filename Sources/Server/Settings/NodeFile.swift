@@ -187,7 +187,8 @@ public struct NodeFile: Sendable {
             "card_histories", in: historyCount...1_048_576, else: historyCount)
         proxy = try ProxyPart(root, folder: folder)
         backup = try BackupPart(
-            root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
+            root, folder: folder, cluster: cluster.name, vault: vault,
+            dataFolder: configuration.dataDirectory)
         configuration.backup = backup?.options ?? BackupOptions()
         if backup == nil { try LinkPart.checkNoneArchivesFirst(root) }
         lake = try LakePart(root, folder: folder)

@@ -103,6 +103,8 @@ public struct NodeFileTemplate: Sendable {
     public var monitoring: (address: SocketAddress, tokenFile: String)?
     /// A folder, or a bucket and its region; nil for no backups.
     public var backup: (destination: String, region: String?)?
+    /// The keyring's folder, or its bucket in the region of `backup`.
+    public var keyring: String?
     /// The folder of the lake; nil without one.
     public var lake: String?
     public var lakeEngine: String?
@@ -268,8 +270,15 @@ public struct NodeFileTemplate: Sendable {
             # The same on all nodes of a jurisdiction. docs/operate/restore.md lists what to keep.
             backup:
               destination: \(yaml($0.destination))
-            """ + ($0.region.map { "\n  region: \(yaml($0))" } ?? "")
+            """ + ($0.region.map { "\n  region: \(yaml($0))" } ?? "") + keyringLines
         }
+    }
+
+    private var keyringLines: String {
+        guard let keyring else { return "" }
+        let region = keyring.hasPrefix("s3://") ? backup?.region : nil
+        return "\n  keyring:\n    destination: \(yaml(keyring))"
+            + (region.map { "\n    region: \(yaml($0))" } ?? "")
     }
 
     private var vault: String {

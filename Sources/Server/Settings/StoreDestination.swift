@@ -60,6 +60,25 @@ package enum StoreDestination: Hashable, Sendable {
         self = .bucket(bucket)
     }
 
+    /// Whether it is in the other's folder or bucket, judged by their names.
+    func isWithin(_ other: StoreDestination) -> Bool {
+        func steps(_ path: String) -> [Substring] {
+            var steps: [Substring] = [path.hasPrefix("/") ? "/" : "."]
+            for step in path.split(separator: "/") where step != "." {
+                let goesUp = step == ".." && steps.count > 1 && steps.last != ".."
+                if goesUp { steps.removeLast() } else { steps.append(step) }
+            }
+            return steps
+        }
+        switch (self, other) {
+        case (.folder(let own), .folder(let outer)): return steps(own).starts(with: steps(outer))
+        case (.bucket(let own), .bucket(let outer)):
+            return own.endpoint == outer.endpoint
+                && own.path.split(separator: "/").first == outer.path.split(separator: "/").first
+        case (.folder, .bucket), (.bucket, .folder): return false
+        }
+    }
+
     /// Its keys in the effective configuration.
     var texts: [(String, String?)] {
         switch self {

@@ -40,11 +40,18 @@ public final class TLSChannels: SecureChannels {
 
     /// Channels with the credentials in these files, which `reload` reads again. Blocks.
     ///
+    /// - Parameter mayBeExpired: takes an expired certificate of our own. Peers still refuse it.
     /// - Throws: `CredentialError`.
     public init(
-        files: CredentialFiles, wallTime: @escaping @Sendable () -> Timestamp
+        files: CredentialFiles, mayBeExpired: Bool = false,
+        wallTime: @escaping @Sendable () -> Timestamp
     ) throws(CredentialError) {
-        let context = try TLSContext(try NodeCredentials(files), now: wallTime())
+        let credentials = try NodeCredentials(files)
+        var time = wallTime()
+        if mayBeExpired, let own = Certificate.list(pem: credentials.certificate)?.first {
+            time = min(time, own.notAfter.advanced(byMilliseconds: -1000))
+        }
+        let context = try TLSContext(credentials, now: time)
         self.files = files
         self.wallTime = wallTime
         identity = context.identity

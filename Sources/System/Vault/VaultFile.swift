@@ -19,7 +19,7 @@ public struct VaultFile<Content: BinaryCodable>: Sendable {
 
     public init(folder: String, _ fileSystem: any FileSystem) where Content == Keyring {
         (self.folder, self.fileSystem, path) = (folder, fileSystem, folder + "/keyring")
-        (magic, damage) = (Array("sunnykr1".utf8), .keyringDamaged(path: path))
+        (magic, damage) = (Keyring.magic, .keyringDamaged(path: path))
     }
 
     public init(keysIn folder: String, _ fileSystem: any FileSystem)
@@ -39,9 +39,7 @@ public struct VaultFile<Content: BinaryCodable>: Sendable {
         } catch {
             throw .keyFile(path: path, operation: "read", reason: error.reason)
         }
-        guard let content = try? Content(encoded: Array(bytes.dropFirst(8).dropLast(4))),
-            self.bytes(of: content) == bytes
-        else { throw damage }
+        guard let content = Self.content(of: bytes, magic) else { throw damage }
         return content
     }
 
@@ -50,17 +48,35 @@ public struct VaultFile<Content: BinaryCodable>: Sendable {
         let file = try fileSystem.open(path + ".new", create: true)
         defer { file.close() }
         try file.truncate(to: 0)
-        try file.write(bytes(of: content), at: 0)
+        try file.write(Self.bytes(of: content, magic), at: 0)
         try file.synchronize()
         try fileSystem.rename(path + ".new", to: path)
         try fileSystem.synchronizeDirectory(folder)
     }
 
-    private func bytes(of content: Content) -> [UInt8] {
+    fileprivate static func content(of bytes: [UInt8], _ magic: [UInt8]) -> Content? {
+        let content = try? Content(encoded: Array(bytes.dropFirst(8).dropLast(4)))
+        return content.flatMap { Self.bytes(of: $0, magic) == bytes ? $0 : nil }
+    }
+
+    fileprivate static func bytes(of content: Content, _ magic: [UInt8]) -> [UInt8] {
         var writer = ByteWriter()
         writer.writeRaw(magic)
         writer.fields(content)
         writer.writeFixed(CRC32C.checksum(writer.bytes))
         return writer.bytes
+    }
+}
+
+extension Keyring {
+    fileprivate static let magic = Array("sunnykr1".utf8)
+
+    /// The content of its file.
+    public var fileBytes: [UInt8] { KeyringFile.bytes(of: self, Self.magic) }
+
+    /// Nil for a damaged file.
+    public init?(fileBytes: [UInt8]) {
+        guard let keyring = KeyringFile.content(of: fileBytes, Self.magic) else { return nil }
+        self = keyring
     }
 }

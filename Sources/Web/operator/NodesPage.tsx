@@ -145,6 +145,7 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
             ["Vault’s mechanism", vault?.mechanism],
             ["Age of the HSM key", days(vault?.hsm_key_days)],
             ["Age of the key-encryption key", days(vault?.encryption_key_days)],
+            ["Key rotation", vault?.awaits_keyring_copy && "Waits for sunny backup keyring"],
           ]}
         />
       </Card>

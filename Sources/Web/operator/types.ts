@@ -98,7 +98,12 @@ export interface Vitals {
   load?: Load;
   release?: string;
   commit?: string;
-  vault?: { mechanism: string; hsm_key_days?: number; encryption_key_days: number };
+  vault?: {
+    mechanism: string;
+    hsm_key_days?: number;
+    encryption_key_days: number;
+    awaits_keyring_copy?: true;
+  };
 }
 
 /** A link, or else the cluster, at which nearly all recent payments have failed. */

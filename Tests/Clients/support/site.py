@@ -123,6 +123,14 @@ class SiteCluster(MadeCluster):
         whole = yaml.load(file.read_text(), yaml.BaseLoader) | sections
         file.write_text(yaml.safe_dump({key: it for key, it in whole.items() if it is not None}))
 
+    def copy_keyring_to(self, folder: Path) -> "SiteCluster":
+        """Before the start. Rotations then wait for no operator."""
+        backup = self.sections["backup"] | {"keyring": {"destination": str(folder)}}
+        self.sections["backup"] = backup
+        for file in self.files:
+            self.configure(file, backup=backup)
+        return self
+
     @property
     def files(self) -> list[Path]:
         return [self.shop / name / "node.yaml" for name in self.ports]

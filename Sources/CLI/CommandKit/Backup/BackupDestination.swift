@@ -2,7 +2,7 @@ import Archive
 package import ConfigText
 package import Environment
 import Links
-import Node
+package import Node
 import Primitives
 import Remote
 package import Settings
@@ -24,6 +24,23 @@ extension BackupPart {
                 path: place, cluster: options.cluster, dataFolder: dataFolder, isNode: isNode)
         }
         return try bucket.open(section: "backup")
+    }
+}
+
+extension NodeFile {
+    /// Nil without `backup.keyring`.
+    package func keyringDestination(isNode: Bool) throws(CommandFailure) -> KeyringDestination? {
+        let objects: any ObjectStore
+        switch backup?.keyring {
+        case nil: return nil
+        case .bucket(let bucket)?: objects = try bucket.open(section: "backup.keyring")
+        case .folder(let path)?:
+            objects = MountedFolder(
+                path: path, cluster: clusterName, dataFolder: configuration.dataDirectory,
+                isNode: isNode, for: .keyring)
+        }
+        return KeyringDestination(
+            objects, cluster: clusterName, jurisdiction: configuration.jurisdiction)
     }
 }
 

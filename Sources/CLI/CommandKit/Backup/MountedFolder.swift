@@ -5,26 +5,37 @@ import Synchronization
 /// A destination's folder, on a volume that may be unmounted. That leaves an empty folder or none,
 /// as at a new destination: a file in the data folder tells the two apart, also after a restart.
 final class MountedFolder: ObjectStore {
+    enum Content: String { case backup, keyring }
+
     struct Vanished: Error, CustomStringConvertible {
         let folder: String
+        let content: Content
 
         var description: String {
             "\(folder) has vanished: mount its volume; "
-                + "if the backups are permanently lost, create that folder and make a backup"
+                + (content == .backup
+                    ? "if the backups are permanently lost, create that folder and make a backup"
+                    : "if it is permanently lost, create that folder")
         }
     }
 
     private let files = PosixExchange()
     private let path: String
+    private let content: Content
     /// The cluster's folder at the destination.
     private let folder: String
     /// The file that names `folder` once it has existed; nil where this process must not write it.
     private let record: String?
     private let hasExisted: Atomic<Bool>
 
-    init(path: String, cluster: String, dataFolder: String, isNode: Bool) {
-        let (folder, record) = ("\(path)/\(cluster)", dataFolder + "/backup-destination")
-        (self.path, self.folder) = (path, folder)
+    init(
+        path: String, cluster: String, dataFolder: String, isNode: Bool,
+        for content: Content = .backup
+    ) {
+        let (folder, record) = (
+            "\(path)/\(cluster)", "\(dataFolder)/\(content.rawValue)-destination"
+        )
+        (self.path, self.folder, self.content) = (path, folder, content)
         self.record = isNode ? record : nil
         hasExisted = Atomic(Files.read(record) == Array(folder.utf8))
     }
@@ -57,7 +68,7 @@ final class MountedFolder: ObjectStore {
         // Read first: another thread may be creating the folder.
         let isExpected = hasExisted.load(ordering: .sequentiallyConsistent)
         guard try files.revision(of: folder) != nil else {
-            if isExpected { throw Vanished(folder: folder) }
+            if isExpected { throw Vanished(folder: folder, content: content) }
             return
         }
         guard !hasExisted.exchange(true, ordering: .sequentiallyConsistent), let record else {

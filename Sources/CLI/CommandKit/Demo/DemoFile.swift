@@ -172,6 +172,7 @@ package struct DemoSettings: Codable, Sendable {
     package var replicaCount: Int?
     package var replaceAfter: Duration?
     package var backupFolder: String?
+    package var keyringFolder: String?
     /// Of a benchmark: the links to the simulated acquirers are in live mode, and webhook endpoints
     /// may have certificates of the cluster's authority.
     package var isLive: Bool?

@@ -398,6 +398,7 @@ enum DemoConfiguration {
         }
         template.hasFirewall = demo.hasFirewall == true
         template.backup = demo.backupFolder.map { ($0, nil) }
+        template.keyring = demo.keyringFolder.map { "\($0)/\(template.jurisdiction)" }
         let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)
         template.banks = [
             NodeFileTemplate.Bank(

@@ -115,7 +115,9 @@ struct ShelfOption: ParsableArguments {
     func read<Value>(_ body: (BackupShelf) throws -> Value) throws(CommandFailure) -> Value {
         try hardenProcess()
         let file = try ConfigurationFile.read(config)
-        return try file.withShelf(VaultFiles.open(file), body)
+        let vault = try VaultFiles.open(file)
+        file.fetchKeys(into: vault, stores: false)
+        return try file.withShelf(vault, body)
     }
 }
 
@@ -129,6 +131,8 @@ private struct BackupReport: Encodable {
     let problem: String?
     /// The moment that `--latest` would restore; only of a verification without an id.
     var latest: String?
+    /// Whether a copy of the present keyring is recorded; only of a verification.
+    var isKeyringKept: Bool?
 
     init(_ backup: BackupShelf.Backup) {
         id = backup.id
@@ -179,6 +183,10 @@ struct BackupVerifyCommand: ParsableCommand {
             truncated or modified. The error names the first such object.
             """)
 
+    private static let missingCopy =
+        "no copy of the present keyring is recorded, so the safe may not open this backup: "
+        + "run sunny backup keyring"
+
     @Argument(help: "The backup's id. [default: the newest]")
     var id: String?
     @OptionGroup var shelf: ShelfOption
@@ -189,6 +197,7 @@ struct BackupVerifyCommand: ParsableCommand {
         let report = try shelf.read { shelf in
             let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
             var report = BackupReport(backup)
+            report.isKeyringKept = try shelf.keptKeyring.isCurrent()
             guard id != nil else {
                 let end = try shelf.verifyLatest(with: backup) { progress.add($0, "reading") }
                 report.latest = end.map(CivilText.text)
@@ -202,6 +211,7 @@ struct BackupVerifyCommand: ParsableCommand {
         output.tell(
             report,
             "backup \(report.id) is whole: \(ByteProgress.text(progress.count))"
-                + (report.latest.map { "; so is the log after it, up to \($0)" } ?? ""))
+                + (report.latest.map { "; so is the log after it, up to \($0)" } ?? ""),
+            warning: report.isKeyringKept == true ? nil : Self.missingCopy)
     }
 }

@@ -16,7 +16,8 @@ struct BackupKeyringCommand: ParsableCommand {
 
             Run it as the node's user, on one node of each jurisdiction. The command replaces an \
             older copy in the folder. Keep that folder away from the nodes and from the backups. \
-            The alert SunnyKeyringCopyOld fires when the keys have changed since the last copy.
+            The alert SunnyKeyringCopyOld fires when the keys have changed since the last copy. \
+            A key rotation waits for this command, unless backup.keyring.destination is set.
             """)
 
     @Argument(help: "The folder for the copy.", completion: .directory)

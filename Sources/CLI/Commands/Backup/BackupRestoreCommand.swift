@@ -16,7 +16,7 @@ struct BackupRestoreCommand: ParsableCommand {
 
             The new cluster needs the original's name, shards, keys and backup.destination. It has \
             its own id and addresses. Restore every node to the same point in time before you \
-            start any of them.
+            start any of them. Newer keys are taken from backup.keyring.destination.
             """)
 
     @Argument(help: "The configuration files of new nodes.", completion: .file())
@@ -41,7 +41,8 @@ struct BackupRestoreCommand: ParsableCommand {
         // By shard: its replicas lack the same.
         var dropped: [GroupID: [String]] = [:]
         let reports = try RestoreTarget.all(files).map { target in
-            try target.file.withShelf(target.vault) { shelf in
+            target.file.fetchKeys(into: target.vault, stores: true)
+            return try target.file.withShelf(target.vault) { shelf in
                 try target.fill(from: shelf.plan(to: point)) { state in
                     for group in state.groups where dropped[group] == nil {
                         dropped[group] = state.dropped(in: group, on: shelf)

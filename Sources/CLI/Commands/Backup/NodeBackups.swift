@@ -7,6 +7,18 @@ import Settings
 import Transport
 
 extension NodeFile {
+    /// Gives the vault the newer keys at the keyring's destination. A failure is no error, as the
+    /// keyring of the safe may do; if not, reading names the missing key.
+    func fetchKeys(into vault: NodeVault, stores: Bool) {
+        do {
+            guard let destination = try keyringDestination(isNode: false) else { return }
+            try vault.fetchKeys(from: destination, stores: stores, random: SystemRandom())
+        } catch {
+            let reason = (error as? CommandFailure)?.what ?? "\(error)"
+            Console.complain("sunny: warning: backup.keyring.destination is not used: \(reason)")
+        }
+    }
+
     /// Runs `body` on the backups at this node's destination, and explains its errors.
     func withShelf<Value>(_ vault: NodeVault, _ body: (BackupShelf) throws -> Value)
         throws(CommandFailure) -> Value

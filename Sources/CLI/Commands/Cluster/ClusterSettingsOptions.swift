@@ -125,6 +125,13 @@ struct ClusterSettingsOptions: ParsableArguments {
     @Option(help: "The region of that bucket. [default: us-east-1]")
     var backupRegion: String?
 
+    @Option(
+        help: """
+            Where the nodes copy the wrapped keyring: a shared folder apart from the backups, or \
+            another bucket in their region. Without it, key rotations wait for sunny backup keyring.
+            """)
+    var keyring: String?
+
     private static let certificateFile = "https.crt"
     private static let keyFile = "https.key"
     private static let tokenFile = "monitoring.token"
@@ -148,6 +155,9 @@ struct ClusterSettingsOptions: ParsableArguments {
         else { throw ValidationError("TLS needs both --https-certificate and --https-key") }
         guard backupRegion == nil || backup != nil else {
             throw ValidationError("--backup-region needs --backup")
+        }
+        guard keyring == nil || backup != nil else {
+            throw ValidationError("--keyring needs --backup")
         }
         try validateLinks()
     }
@@ -236,6 +246,7 @@ struct ClusterSettingsOptions: ParsableArguments {
         template.trustedProxies = trustedProxies
         template.usesProxyProtocol = proxyProtocol
         template.backup = backup.map { ($0, backupRegion) }
+        template.keyring = keyring
         template.banks = banks.all
         return template.text
     }

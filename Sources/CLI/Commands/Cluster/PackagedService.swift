@@ -33,15 +33,16 @@ struct PackagedService {
 
     private static func hasFiles(_ folder: String) -> Bool { !Files.names(in: folder).isEmpty }
 
-    func start() throws(CommandFailure) {
+    func start(keyringFolder: String?) throws(CommandFailure) {
         // Only once: a second mark of the first start would let a lost disk begin again.
         if !Files.exists(Self.configuration) {
             try run("/bin/cp", "-R", "--", source + "/.", Self.folder)
             Files.remove(source + "/data")
         }
         try run("/bin/chown", "-R", "sunny:", Self.folder)
-        try run(
-            "/usr/bin/install", "-d", "-o", "sunny", "-g", "sunny", "-m", "2770", Self.sharedFolder)
+        for case let path? in [Self.sharedFolder, keyringFolder] {
+            try run("/usr/bin/install", "-d", "-o", "sunny", "-g", "sunny", "-m", "2770", path)
+        }
         guard ChildProcess.shell("systemctl enable --now sunny") == 0 else {
             throw CommandFailure(
                 .unavailable, "the service cannot be started", remedy: "see systemctl status sunny")

@@ -49,6 +49,14 @@ struct SetupCommand: ParsableCommand {
     @Option(help: "The node and its peer address. Give a private address if more nodes will join.")
     var node = "eu-1@eu=127.0.0.1:7001"
 
+    @Option(
+        help: """
+            A folder below /srv/sunny to which the node copies its wrapped keyring. Mount a volume \
+            there that outlives this machine. Without it, key rotations wait for sunny backup \
+            keyring.
+            """, completion: .directory)
+    var keyring: String?
+
     @OptionGroup var output: OutputOption
 
     private struct Report: Encodable {
@@ -81,6 +89,12 @@ struct SetupCommand: ParsableCommand {
             throw ValidationError(
                 "--node takes NAME@REGION=HOST:PORT, such as eu-1@eu=10.0.0.1:7001")
         }
+        guard keyring?.hasPrefix(PackagedService.sharedFolder + "/") ?? true,
+            keyring?.split(separator: "/").contains("..") != true
+        else {
+            throw ValidationError(
+                "--keyring takes a folder below /srv/sunny, where the service may write")
+        }
         guard (1...100).contains(name.count) else {
             throw ValidationError("--name takes 1 to 100 characters")
         }
@@ -102,7 +116,7 @@ struct SetupCommand: ParsableCommand {
                 to: "admin", by: ClusterFiles.authority(of: "", in: folder + "/authority"),
                 for: ValidityArgument.ofNodes.duration)
         }
-        try service.start()
+        try service.start(keyringFolder: keyring)
         let address = try ConfigurationFile.read(PackagedService.configuration).adminAddress
         let admin = try AdminOption.parse(["--admin", "\(address)", "--operator", operators.path])
         let (merchant, key) = try createMerchant(at: admin)
@@ -115,13 +129,14 @@ struct SetupCommand: ParsableCommand {
     }
 
     private func initialization() throws -> ClusterInitCommand {
-        let options = [
+        var options = [
             ("node", node), ("live-acquirer", "\(link)=\(processor)"),
             ("data-directory", PackagedService.dataFolder),
             ("backup", PackagedService.sharedFolder + "/backups"),
             ("https-certificate", httpsCertificate), ("https-key", httpsKey),
             ("https-port", "\(HTTPURL(url)?.port ?? 0)"),
         ]
+        if let keyring { options.append(("keyring", keyring)) }
         do {
             return try ClusterInitCommand.parse(
                 ["--production", "--no-card-numbers", "--paid-to-merchants"]

@@ -25,7 +25,7 @@ struct VaultEnrollCommand: ParsableCommand {
             Requests the key-encryption key from the jurisdiction's running nodes, with this \
             node's certificate. The two nodes agree on a key that encrypts it in transit. If no \
             HSM has the key any more, put the keyring in the vault's folder, and give three \
-            custodians' shares.
+            custodians' shares. A missing keyring is taken from backup.keyring.destination.
             """)
 
     @OptionGroup var hsm: HSMOption
@@ -39,14 +39,16 @@ struct VaultEnrollCommand: ParsableCommand {
 
     func run() throws {
         let (file, options) = try hsm.read()
-        if shares.isEmpty { try enroll(file, options) } else { try recover(options) }
+        if shares.isEmpty { try enroll(file, options) } else { try recover(file, options) }
         output.tell(TokenReport(options), TokenReport(options).text)
     }
 
-    private func recover(_ options: HSMOptions) throws {
+    private func recover(_ file: NodeFile, _ options: HSMOptions) throws {
         let key = try ShareFile.combine(shares, of: options.owner)
-        let keyring = try VaultFiles.storedKeyring(in: options.folder)
         let check = try VaultFiles.explained(key.check)
+        let stored = try? VaultFiles.keyring(in: options.folder).read()
+        let fetched = stored?.check == check ? nil : try copy(for: check, after: stored, file)
+        let keyring = try fetched ?? VaultFiles.storedKeyring(in: options.folder)
         guard check == keyring.check else {
             throw CommandFailure(
                 .badConfiguration,
@@ -59,6 +61,24 @@ struct VaultEnrollCommand: ParsableCommand {
         try VaultFiles.explained { () throws(VaultError) in
             try vault.install(key, version: keyring.wrappingVersion, at: CivilClock.now)
             _ = try UnwrappedKeys(keyring, by: vault, random: SystemRandom())
+        }
+        if let fetched { try VaultFiles.store(fetched, of: vault) }
+    }
+
+    /// The newest keyring under this key at the keyring's destination.
+    private func copy(for check: [UInt8], after stored: Keyring?, _ file: NodeFile) throws
+        -> Keyring?
+    {
+        let destination = try file.keyringDestination(isNode: false)
+        do {
+            return try destination?.copies().last { copy in
+                copy.check == check && stored.map(copy.replaces) != false
+            }
+        } catch {
+            throw CommandFailure(
+                .unavailable, "\(error)",
+                remedy: "check backup.keyring.destination, or put the keyring in the vault's folder"
+            )
         }
     }
 

@@ -66,6 +66,10 @@ struct VaultEraseCommand: ParsableCommand {
         let backups =
             answer.backupsUnreadableFrom.map { "backups become unreadable on \($0)" }
             ?? "backups stay readable: the software vault keeps its keys beside the data"
+        let delay = answer.keyringCopyDue.map {
+            "\nthat date moves by each day that the key rotation waits for sunny backup keyring "
+                + "after \($0)"
+        }
         let links = answer.linksWithoutRefunds.map {
             "the link \($0) needs the card's number, and can no longer refund these payments"
         }
@@ -73,6 +77,7 @@ struct VaultEraseCommand: ParsableCommand {
             "\($0) stays until a day after the other disputes with it have closed"
         }
         let result = "\(answer.id) is erased: cards \(answer.cards), rows \(answer.rows)"
-        return ([result, backups] + links + files).joined(separator: "\n")
+        let summary: [String] = [result, backups + (delay ?? "")]
+        return (summary + links + files).joined(separator: "\n")
     }
 }

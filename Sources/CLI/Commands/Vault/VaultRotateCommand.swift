@@ -18,6 +18,9 @@ struct VaultRotateCommand: ParsableCommand {
             under the old key, so it waits for nodes that are down. It continues if you interrupt \
             the command. Exit code 75 at the timeout.
 
+            Where backups are on, the new key waits until the keyring is copied: by the nodes to \
+            backup.keyring.destination, or else by `sunny backup keyring`.
+
             With --key hsm, each node makes a new HSM key and destroys the old one. With --key \
             key-encryption, all nodes change to the key that `sunny vault custodians --next` made \
             at the receiving node. Neither option re-encrypts data.
@@ -86,8 +89,14 @@ struct VaultRotateCommand: ParsableCommand {
 }
 
 extension VaultPage {
-    /// One line for each node.
+    /// One line for each node, and one for a missing copy of the keyring.
     var progressLines: [String] {
+        guard awaitsKeyringCopy == true else { return nodeLines }
+        let reason = keyringCopyFailure.map { " (\($0))" } ?? ""
+        return nodeLines + ["  the new key waits for its copy\(reason): run sunny backup keyring"]
+    }
+
+    private var nodeLines: [String] {
         nodes.map { node in
             let state =
                 if node.version == nil {

@@ -212,6 +212,13 @@ struct HealthFindings {
             else {
                 return [.unknown("copies are recorded at backup.destination", "mend backups first")]
             }
+            if let failure = checks.page.vault.keyringCopyFailure {
+                return [
+                    .failed(
+                        "the keyring cannot be copied: \(failure)",
+                        "mount backup.keyring.destination, or correct it and restart the node")
+                ]
+            }
             guard !backups.isKeyringKept else {
                 if checks.isKeyringDerived { return [.ok(NodeChecks.derivedKeyring)] }
                 return [.ok("a copy of the present keyring is recorded")]

@@ -44,7 +44,7 @@ package struct SafeguardsPage: Codable, Sendable {
             switch name {
             case "node": "sunny cluster renew and SIGHUP, or start the signer"
             case "https", "monitoring": "replace its files and send SIGHUP"
-            case "authority": "trust a new authority beside it, and reissue all certificates"
+            case "authority": "replace the authority (docs/reference/cluster/certificates.md)"
             case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
             case _ where name.hasPrefix("link/"):
                 "get a new certificate from the acquirer, and put it into the file"
@@ -86,7 +86,7 @@ package struct SafeguardsPage: Codable, Sendable {
     package let hsmModule: String?
     package let rotationDays: Int
     package let backups: Backups?
-    /// Those of backups and the lake. Folders of two machines cannot be compared.
+    /// Those of backups, the keyring and the lake. Folders of two machines cannot be compared.
     package let buckets: [String]
     /// The jurisdictions of the shards that have a replica here.
     package let heldJurisdictions: [String]
@@ -127,10 +127,11 @@ package struct SafeguardsPage: Codable, Sendable {
                 isKeyringKept: metrics.value("sunny_keyring_copy_current") == 1, lastId: last?.id,
                 lastAt: last?.stamp.seconds)
         }
-        buckets = [file.backup?.destination, file.lake?.destination].compactMap {
-            guard case .bucket(let bucket)? = $0 else { return nil }
-            return "\(bucket.endpoint)/\(bucket.path.prefix { $0 != "/" })"
-        }
+        buckets = [file.backup?.destination, file.backup?.keyring, file.lake?.destination]
+            .compactMap {
+                guard case .bucket(let bucket)? = $0 else { return nil }
+                return "\(bucket.endpoint)/\(bucket.path.prefix { $0 != "/" })"
+            }
         let rules = status.shards.filter(\.isReplica).map { status.topology.rule(of: $0.group) }
         heldJurisdictions = Set(rules.compactMap { $0?.jurisdiction }).sorted()
     }

@@ -26,7 +26,8 @@ package actor ArchiveGuard: ArchiveRole {
     /// Those of this node's file, and those that the archive may still promise.
     private var links: Set<String>
     private var recordedLinks: Set<String> = []
-    private var isDeclared = false
+    /// The key of the declaration in the archive, which has to outlive each key.
+    private var declaredUnder: UInt32?
     /// Bounded by the shard's open payments and endpoints.
     private var oldWork: [Resumption<Void>] = []
     /// Oldest first; each leaves within the patience.
@@ -115,7 +116,9 @@ package actor ArchiveGuard: ArchiveRole {
     /// Tells a later copy which links archive first. The log names a link before the archive does,
     /// and until the archive has stopped to, so a leader with another file keeps the promise too.
     func declare() async throws {
-        guard !isDeclared, !links.isEmpty, shard.host.clusterVersion.supports(.windowOfDoubt)
+        let key = archiver.parts.keysInUse().upperBound
+        guard declaredUnder != key, !links.isEmpty,
+            shard.host.clusterVersion.supports(.windowOfDoubt)
         else { return }
         let own = archiver.parts.linksArchivedFirst
         try await record(links)
@@ -123,7 +126,7 @@ package actor ArchiveGuard: ArchiveRole {
         let history = await shard.replica.catalog().history
         try await archiver.run { try $0.write(linksArchivedFirst: own.sorted(), in: history) }
         try await record(own)
-        (links, isDeclared) = (own, true)
+        (links, declaredUnder) = (own, key)
     }
 
     private func record(_ links: Set<String>) async throws {

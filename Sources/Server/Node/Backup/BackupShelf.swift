@@ -33,6 +33,7 @@ package struct BackupShelf {
         var failure: ArchiveError? { problem.map { ArchiveError("backup \(id): \($0)") } }
     }
 
+    package let keptKeyring: KeptKeyring
     private let store: SealedStore
     private let configuration: NodeConfiguration
     private let vault: NodeVault
@@ -48,6 +49,7 @@ package struct BackupShelf {
         store = SealedStore(
             objects: objects, cluster: configuration.backup.cluster, sealer: vault.keys,
             random: random)
+        keptKeyring = KeptKeyring(objects, cluster: configuration.backup.cluster, vault: vault)
         self.configuration = configuration
         self.vault = vault
         self.now = now

@@ -164,6 +164,8 @@ actor KeyRotation: LoopActor, AskHandler {
             }
         }
         guard cluster.maySeal, await vault.noteVersion() else { return false }
+        let isShared = heard.count == peers.count && keyring.isShared(by: heard)
+        let isKept = await vault.copier.keep(isShared ? keyring : keyring.withoutStaged)
         guard cluster.version.supports(.keyRotation), cluster.time.isKnown else {
             return isSettled && !keyring.isRotating
         }
@@ -176,7 +178,9 @@ actor KeyRotation: LoopActor, AskHandler {
             if heard.allSatisfy({ $0.keyring.sealing.number == keyring.sealing.number }) {
                 resealer.pursue(goal)
             }
-            _ = await vault.adopt(keyring.advanced(by: heard + [ownReport], at: now))
+            _ = await vault.adopt(
+                keyring.advanced(
+                    by: heard + [ownReport], isRecoverable: isShared && isKept, at: now))
         }
         if goal == nil { resealer.pursue(nil) }
         if wantedVersion > keyring.newest.number || now >= policy.rotationDate(of: keyring),
@@ -184,7 +188,10 @@ actor KeyRotation: LoopActor, AskHandler {
         {
             await stage(at: now)
         }
-        return isSettled && keyring == before && !keyring.isRotating && goal == nil
+        // The wait for an operator's copy may take months.
+        let (copy, isCopying) = (await vault.copier.status, await vault.copier.isBusy)
+        let isAtRest = !keyring.isRotating || copy.isAwaited && !isCopying
+        return isSettled && keyring == before && isAtRest && goal == nil
     }
 
     /// Returns the number of peers that run an older release, which has only the first key.

@@ -30,6 +30,24 @@ public struct NodeVault: Sendable {
         isStored = keyring == stored
         protectedKeys = try (vault as? any ProtectingVault)?.protectedKeys()
     }
+
+    /// Changes to the destination's copy if that has newer keys. Only outside a node. Blocks.
+    ///
+    /// - Parameter stores: whether the copy also replaces the keyring's file.
+    package func fetchKeys(
+        from destination: KeyringDestination, stores: Bool, random: any RandomSource
+    ) throws {
+        let own = keys.keyring
+        guard
+            let copy = try destination.copies().last(where: {
+                $0.isKin(of: own) && $0.replaces(own)
+            }),
+            copy.newest.number > own.newest.number
+        else { return }
+        let unwrapped = try UnwrappedKeys(copy, by: vault, random: random)
+        if stores { try file.write(copy) }
+        keys.replace(by: unwrapped)
+    }
 }
 
 /// An event of the vault, for the node's log.
@@ -37,10 +55,12 @@ public enum VaultNotice: Sendable {
     case unavailable(VaultError)
     case available
     case keyStaged(UInt32)
+    case keyAwaitsCopy(UInt32)
     case keyActivated(UInt32)
     case keyRetired(UInt32)
     case keyDestroyed(UInt32)
     case keyringNotStored(reason: String)
+    case keyringNotCopied(reason: String)
     /// The key-encryption key went to this new node, or was refused.
     case enrolled(NodeIdentity, refusal: String?)
     /// A new key-encryption key went to this member.

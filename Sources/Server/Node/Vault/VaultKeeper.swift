@@ -19,6 +19,7 @@ actor VaultKeeper: LoopActor {
     private let environment: NodeEnvironment
     private let cluster: ClusterNode
     nonisolated let keys: KeyCache
+    nonisolated let copier: KeyringCopier
     /// Nil while the vault is available.
     private(set) var failure: VaultError?
     private var isStored: Bool
@@ -47,6 +48,7 @@ actor VaultKeeper: LoopActor {
         self.environment = environment
         loop = environment.loop
         keys = environment.vault.keys
+        copier = KeyringCopier(environment)
         isStored = environment.vault.isStored
         notedVersion = version
     }

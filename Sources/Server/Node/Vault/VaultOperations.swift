@@ -16,6 +16,7 @@ package struct VaultStatus: Sendable {
     package let failure: VaultError?
     package let keyring: Keyring
     package let policy: KeyPolicy
+    package let copy: KeyringCopyStatus
     /// A node that did not answer lately has no report.
     package let nodes: [(name: String, report: KeyReport?)]
     package let now: Timestamp
@@ -58,6 +59,7 @@ package actor VaultOperations: NodePart {
             isHardware: node.vault.isHardware,
             custody: await node.rotation.custody, failure: await node.vault.failure,
             keyring: node.vault.keys.keyring, policy: node.rotation.policy,
+            copy: await node.vault.copier.status,
             nodes: await node.rotation.nodes, now: cluster.time.timestamp)
     }
 

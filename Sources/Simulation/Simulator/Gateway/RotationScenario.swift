@@ -10,7 +10,7 @@ import Vault
 
 /// One seeded run in which the key is rotated under payments, by two operators at once, while nodes
 /// crash and lose their disks and HSMs. It lasts until the old key is destroyed; then a node loses
-/// its disk once more, and starts with nothing but that key.
+/// its disk once more, and starts with nothing but that key. The keyring's destination fails too.
 public enum RotationScenario {
     /// Empty when every promise was kept.
     public static func run(seed: UInt64) throws -> [String] {
@@ -21,7 +21,10 @@ public enum RotationScenario {
 
     private static func play(_ world: World) throws -> [String] {
         let gateway = try GatewayWorld(world, nodeCount: 3, grows: false)
+        let store = SimulatedArchive(world)
+        store.isDown = world.random.chance(1, in: 2)
         for node in gateway.nodes {
+            node.keyringStore = store
             node.keyPolicy.backupDays = 0
             node.forbidden = [("a card number", Array("4242424242424242".utf8))]
         }
@@ -39,8 +42,14 @@ public enum RotationScenario {
             rotate(gateway)
             try world.run(for: .milliseconds(Int64.random(in: 0...6000, using: &world.random)))
             try strike(gateway, membership, until: end)
+            guard isRecoverable(gateway, from: store) else { return ["P1 a key has no copy"] }
+            if world.random.chance(1, in: 2) { store.isDown = false }
         }
-        while gateway.nodes.contains(where: { $0.keys.versions != [2] }) {
+        store.isDown = false
+        while gateway.nodes.contains(where: { $0.keys.versions != [2] })
+            || copies(in: store).map({ $0.oldest.number }) != [2]
+        {
+            guard isRecoverable(gateway, from: store) else { return ["P1 a key has no copy"] }
             guard world.elapsed < end else { return ["P7 the old key is not destroyed"] }
             rotate(gateway)
             try world.run(for: .seconds(1))
@@ -55,6 +64,19 @@ public enum RotationScenario {
         return try GatewayChecks(final, clients: clients).violations() + unexplained
             + ReplicaChecks(gateway).violations(in: world, limit: .seconds(30))
             + gateway.nodes.flatMap { try losses(of: $0, gateway) + $0.process.haltReasons }
+    }
+
+    private static func copies(in store: SimulatedArchive) -> [Keyring] {
+        store.objects.sorted { $0.key < $1.key }.compactMap { Keyring(fileBytes: $0.value) }
+    }
+
+    /// Whether each new key that seals is in a copy.
+    private static func isRecoverable(_ gateway: GatewayWorld, from store: SimulatedArchive) -> Bool
+    {
+        let kept = copies(in: store).flatMap(\.versions).map(\.wrappedKey)
+        return gateway.nodes.map(\.keys.keyring.sealing).allSatisfy {
+            $0.number == 1 || kept.contains($0.wrappedKey)
+        }
     }
 
     /// Asks two nodes, unless one has the second key.

@@ -85,6 +85,8 @@ final class SimulatedNode: @unchecked Sendable {
     private var hooks: SimulatedHooks?
     private var folders: SimulatedFolders?
     private var archive: SimulatedArchive?
+    /// The keyring's destination and the record of its copies; nil where keys wait for no copy.
+    var keyringStore: SimulatedArchive?
     /// The next start fills the empty disk from the archive.
     private var restorePoint: RestorePoint?
     /// Starts that found a snapshot of which the journal had no mark.
@@ -277,6 +279,7 @@ final class SimulatedNode: @unchecked Sendable {
             if let archive {
                 environment.archive = (archive, incarnation.makeWorker(), incarnation.makeWorker())
             }
+            environment.keyringCopies = keyringStore?.copies(of: vault, incarnation)
             environment.fileCipher = (ToyCipher(), incarnation.makeWorker())
             parts = (configuration, vault)
             let node = try Node(configuration, seat, in: environment)

@@ -45,6 +45,14 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
 
     func remove(_ name: String) { objects[name] = nil }
 
+    var keyrings: KeyringDestination {
+        KeyringDestination(self, cluster: "keys", jurisdiction: "eu")
+    }
+
+    func copies(of vault: NodeVault, _ incarnation: Incarnation) -> NodeEnvironment.KeyringCopies {
+        (KeptKeyring(self, cluster: "record", vault: vault), keyrings, incarnation.makeWorker())
+    }
+
     /// Leaves half of the log's last object, as an interrupted copy of the archive does.
     func cutNewestLog() {
         if let newestLog, let count = objects[newestLog]?.count {

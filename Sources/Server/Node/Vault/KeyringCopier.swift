@@ -1,0 +1,84 @@
+import Environment
+import Keyring
+import Primitives
+import Vault
+
+// Makes sure that a staged key can be recovered before it seals anything:
+//
+//   all nodes have it ─▶ a node copies it to the keyring's destination ─┬▶ `KeptKeyring` ─▶ active
+//                        or an operator runs sunny backup keyring ──────┘
+
+/// The state of the keyring's copy, as one node sees it.
+package struct KeyringCopyStatus: Sendable {
+    /// Whether each rotation needs an operator: backups are on, and the keyring has no destination.
+    package var isManual = false
+    /// Whether a staged key waits for its copy.
+    package var isAwaited = false
+    /// The last error of the keyring's destination, until that works again.
+    package var failure: String?
+}
+
+/// Copies the keyring in the background, so that a destination that hangs delays no other step.
+actor KeyringCopier: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let environment: NodeEnvironment
+    private var last: (keyring: Keyring, isKept: Bool, until: MonotonicInstant)?
+    private var failure: String?
+    private(set) var isBusy = false
+
+    /// Shorter than the pause of rounds at rest, so that each of them retries.
+    private static let retryPause = Duration.seconds(5)
+    /// A lost copy is written again after this time. A check costs three requests.
+    private static let checkPause = Duration.seconds(60)
+
+    init(_ environment: NodeEnvironment) {
+        self.environment = environment
+        loop = environment.loop
+    }
+
+    var status: KeyringCopyStatus {
+        guard let parts = environment.keyringCopies else { return KeyringCopyStatus() }
+        let keyring = environment.vault.keys.keyring
+        let isMissing = last?.keyring == keyring && last?.isKept == false
+        return KeyringCopyStatus(
+            isManual: parts.destination == nil,
+            isAwaited: isMissing && keyring.newest.stage == .staged, failure: failure)
+    }
+
+    /// Begins a copy or a check if one is due. Returns whether these keys are known to be
+    /// recoverable; always true without backups.
+    func keep(_ keyring: Keyring) -> Bool {
+        guard let parts = environment.keyringCopies else { return true }
+        let known = last?.keyring == keyring ? last : nil
+        let isDue = known.map { loop.now >= $0.until } ?? true
+        if isDue, !isBusy, parts.destination != nil || keyring.newest.stage == .staged {
+            isBusy = true
+            _ = Task { await self.copy(keyring, parts) }
+        }
+        return known?.isKept == true
+    }
+
+    private func copy(_ keyring: Keyring, _ parts: NodeEnvironment.KeyringCopies) async {
+        let (isKept, reason) = await parts.worker.run(on: loop) { () -> (Bool, String?) in
+            var (isStored, reason) = (false, String?.none)
+            do { isStored = try parts.destination?.store(keyring) == true } catch {
+                reason = "\(error)"
+            }
+            // The archive reports its own failures.
+            if (try? parts.record.has(keyring)) == true { return (true, reason) }
+            return (isStored && (try? parts.record.record(keyring)) != nil, reason)
+        }
+        let wasAwaited = status.isAwaited
+        if let reason, failure == nil {
+            environment.onNotice(.vault(.keyringNotCopied(reason: reason)))
+        }
+        let pause = isKept && reason == nil ? Self.checkPause : Self.retryPause
+        last = (keyring, isKept, loop.now + pause)
+        (failure, isBusy) = (reason, false)
+        if status.isAwaited, !wasAwaited {
+            environment.onNotice(.vault(.keyAwaitsCopy(keyring.newest.number)))
+        }
+    }
+}

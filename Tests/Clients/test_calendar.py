@@ -1,0 +1,133 @@
+"""Keys and certificates grow old, and the cluster still starts, pays and restores."""
+
+import json
+import os
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+from support.demo import binary
+from support.machines import Network, commands, write_package
+from support.site import THREE, Site, SiteCluster, must, refused
+from support.waiting import eventually
+from test_go_live import PREPARATION, rehearsed_on_one_machine
+
+pytestmark = pytest.mark.long
+
+# Every process of the machine takes all its clocks from the file, as if the days had passed.
+CLOCK = """
+echo +0d > /srv/days
+export LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1) NO_FAKE_STAT=1
+export FAKETIME_TIMESTAMP_FILE=/srv/days FAKETIME_CACHE_DURATION=1
+"""
+
+# Only reads, and in each month waits for the node's own rotation and backup.
+AGING = """
+has() { curl -s $SUNNY_ADMIN/admin/$1 | jq -en "input | $2" > /dev/null; }
+for month in {1..13}; do
+    echo +$((month * 31))d > /srv/days.new && mv /srv/days{.new,}
+    until has vault ".sealing_version > $month and (.is_rotating | not)" &&
+        has backups "any(.backups[]; .at >= \\"$(date -u -d yesterday +%F)\\")"
+    do sleep 0.3; done
+done
+until has vault '[.keys[] | select(.use == "data") | .version] == [12, 13, 14]'; do sleep 0.3; done
+"""
+
+# The folder `shop` is the safe, as `sunny setup` left it on the first day.
+DISASTER = """
+card=$(grep -oE 'pm_\\w+' printed | tail -1)
+pay() {
+    until sunny cluster status > /dev/null; do sleep 0.3; done
+    sunny pay --amount $1 --currency eur --card $card --off-session
+}
+systemctl restart sunny
+pay 700
+systemctl stop sunny
+rm -r /var/lib/sunny/* /etc/sunny/*
+echo +404d > /srv/days.new && mv /srv/days{.new,}
+
+sunny cluster init copy --like shop/eu-1/node.yaml --node eu-1@eu=127.0.0.1:7001
+sunny cluster operator create anna --folder copy/authority --into anna
+export SUNNY_OPERATOR=$PWD/anna
+sunny backup restore --latest copy/eu-1/node.yaml
+sunny node --config copy/eu-1/node.yaml > copy.log 2>&1 &
+until sunny cluster version --raise && sunny merchants list; do sleep 0.3; done
+sunny reconcile --adopt --original-is-off
+pay 800
+curl -sS $SUNNY_API/v1/payment_intents -u $SUNNY_API_KEY: > payments.json
+"""
+
+
+def test_an_untouched_machine_restarts_pays_and_restores_after_400_days(tmp_path: Path) -> None:
+    if os.geteuid() != 0:
+        pytest.skip("needs root")
+    # The API's certificate is a public authority's to renew.
+    preparation = PREPARATION.replace("10.0.0.10", "10.0.0.1").replace("-x509", "-x509 -days 500")
+    guide = rehearsed_on_one_machine().replace(" --url", " --keyring /srv/sunny/keyring --url")
+    network, home = Network(tmp_path), tmp_path / "shop/root"
+    try:
+        network.add("shop", 1)
+        write_package(home / "sunny.deb")
+        (home / "page.sh").write_text(preparation + CLOCK + guide + AGING + DISASTER)
+        network.run("""
+            ssh shop 'timeout 400 bash -eu page.sh > printed 2>&1' ||
+                { tail -n 6 srv/days shop/root/{sunny.log,printed}; false; }
+        """)
+    finally:
+        network.close()
+    payments = json.loads((home / "payments.json").read_text())["data"]
+    assert [it["amount"] for it in payments if it["status"] == "succeeded"] == [800, 700, 500, 1099]
+    assert len(list(tmp_path.glob("srv/sunny/keyring/sunny/*.keyring"))) == 1
+
+
+def test_the_shares_alone_restore_behind_a_rotation(site: Site, tmp_path: Path) -> None:
+    original = SiteCluster(site, vault={"pkcs11": {"folder": "vault"}})
+    original.copy_keyring_to(keyrings := tmp_path / "keyrings")
+    config = ["--config", *original.files]
+    must("vault", "init", *config)
+    must("vault", "custodians", tmp_path / "shares", *config)
+    original.start().back_up()
+    eventually(lambda: must("backup", "verify", *config)["is_keyring_kept"])
+
+    def erase() -> dict[str, object]:
+        return must("vault", "erase", original.v1.customers.create({}).id, *original.asked)
+
+    assert "keyring_copy_due" not in erase()
+    volume = keyrings.rename(tmp_path / "unmounted")
+    refused(75, "vault", "rotate", "--timeout", 0, *original.asked)
+    eventually(lambda: "\nsunny_keyring_copy_awaited 1\n" in original.read("/metrics"))
+    assert "\nsunny_keyring_destination_failing 1\n" in original.read("/metrics")
+    assert "keyring_copy_due" in erase()
+    assert not keyrings.exists() and "key activated" not in original.log("eu-1")
+    volume.rename(keyrings)
+    eventually(lambda: "key activated" in original.log("eu-1"), within=60)
+    original.pay(1100)
+    backup = original.back_up()
+    original.kill("eu-1")
+
+    copy = SiteCluster(site, like=original)
+    shares = [f"--share={tmp_path}/shares/share-{number}.txt" for number in (1, 2, 3)]
+    must("vault", "enroll", "--config", *copy.files, *shares)
+    assert list(copy.restore("--backup", backup).payments()) == [1100]
+
+
+def test_the_authority_is_replaced_as_the_manual_says(site: Site) -> None:
+    cluster = SiteCluster(site, *THREE[:2]).start()
+    trusted = cluster.shop / "eu-1/tls/authority.crt"
+    old = trusted.read_text()
+    script = commands("reference/cluster/certificates.md", "Replacing the authority")
+    *rounds, _ = script.split(renew := "sunny cluster renew ./shop\n")
+    assert len(rounds) == 3
+    for number, lines in enumerate(rounds, 1):
+        shell = ["bash", "-ec", f'sunny() {{ "$0" "$@"; }}\n{lines}{renew}', binary()]
+        subprocess.run(shell, cwd=cluster.folder, check=True)
+        # A new handshake between a node of this round and one of the round before.
+        cluster.kill("us-1")
+        cluster.start_node("us-1")
+        cluster.await_all_ready()
+        cluster.processes["eu-1"].send_signal(signal.SIGHUP)
+        eventually(lambda n=number: cluster.log("eu-1").count("certificate reloaded") == n)
+    assert old not in trusted.read_text()
+    eventually(lambda: must("merchants", "list", *cluster.asked[:3], cluster.folder / "anna.new"))
+    assert cluster.pay(1000).status == "succeeded"
