@@ -6,6 +6,7 @@ package enum BatchCommand {
     package static let cards: any ParsableCommand.Type = CardsCommand.self
     package static let compliancePacks: any ParsableCommand.Type = CompliancePacksCommand.self
     package static let complianceReport: any ParsableCommand.Type = ComplianceReportCommand.self
+    package static let debug: any ParsableCommand.Type = DebugCommand.self
     package static let journal: any ParsableCommand.Type = JournalCommand.self
     package static let lake: any ParsableCommand.Type = LakeCommand.self
     package static let packs: any ParsableCommand.Type = PacksCommand.self

@@ -53,7 +53,7 @@ extension RootCommand {
                     TopCommand.self,
                     LogsCommand.self, BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
                     EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
-                    VersionCommand.self,
+                    BatchCommand.debug, VersionCommand.self,
                 ]
             ),
             (

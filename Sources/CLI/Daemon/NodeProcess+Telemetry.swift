@@ -51,7 +51,7 @@ extension NodeProcess {
     var adminHost: AdminHost {
         AdminHost(
             served, file: file, console: console, assessments: assessments, tracer: tracer,
-            safeguards: { await safeguards() },
+            trapTexts: trapTexts, safeguards: { await safeguards() },
             archiveView: { await archiveProbe?.view(of: $0) },
             metrics: { metrics.exposition() + (await presentMetrics()) },
             logLines: { JSON.line(LineLog.page(from: $0)) })

@@ -45,6 +45,8 @@ struct NodeProcess: Sendable {
     let certificates: CertificateWatch
     /// Nil without a destination.
     let archiveProbe: ArchiveProbe?
+    /// Read once, as only the end of a process adds a report.
+    let trapTexts: String
     let assessments = AssessmentCache()
     /// The subject of the admin pages.
     var served: ServedNode {
@@ -121,6 +123,7 @@ struct NodeProcess: Sendable {
         connections = Self.makeConnections(
             seat, file.plan, peerChannels, loop: loop, network: network, random: SystemRandom(),
             logger: logger)
+        trapTexts = TrapTexts.read(in: folder)
         let notices = NoticeLog(logger, loop: loop)
         lake = try LakeEngine(file, loop: loop, metrics: metrics, logger: logger)
         var environment = NodeEnvironment(

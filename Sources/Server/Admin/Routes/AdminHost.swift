@@ -10,6 +10,7 @@ package struct AdminHost: Sendable {
     let console: ConsoleService
     let assessments: AssessmentCache
     let tracer: Tracer?
+    let trapTexts: String
     let safeguards: @Sendable () async -> SafeguardsPage
     let archiveView: @Sendable (_ shard: Int) async -> SetupPage.ArchiveView?
     let metrics: @Sendable () async -> String
@@ -20,7 +21,7 @@ package struct AdminHost: Sendable {
     /// - Parameter logLines: the lines of the process's log from a number on, in JSON.
     package init(
         _ served: ServedNode, file: NodeFile, console: ConsoleService,
-        assessments: AssessmentCache, tracer: Tracer?,
+        assessments: AssessmentCache, tracer: Tracer?, trapTexts: String,
         safeguards: @escaping @Sendable () async -> SafeguardsPage,
         archiveView: @escaping @Sendable (_ shard: Int) async -> SetupPage.ArchiveView?,
         metrics: @escaping @Sendable () async -> String,
@@ -29,5 +30,6 @@ package struct AdminHost: Sendable {
         (self.served, self.file, self.console) = (served, file, console)
         (self.assessments, self.tracer, self.archiveView) = (assessments, tracer, archiveView)
         (self.safeguards, self.metrics, self.logLines) = (safeguards, metrics, logLines)
+        self.trapTexts = trapTexts
     }
 }

@@ -96,6 +96,9 @@ package enum AdminRoutes {
         PeerPage("activity", .closed) { $0.node.service.activity.page("activity/" + $1) },
         PeerPage("card-numbers", .open) { host, _ in JSON.line(await CardNumbersPage(host.node)) },
         PeerPage("cluster", .open) { host, _ in JSON.line(await ClusterPage(host.served)) },
+        PeerPage("configuration", .open) { host, _ in
+            Redaction.configuration(JSON.line(host.file.effective))
+        },
         PeerPage("duties", .open) { host, _ in JSON.line(DutiesPage(host)) },
         PeerPage("edges", .closed) { host, _ in
             JSON.line(await EdgesPage.part(of: host.node, called: host.served.name))
@@ -115,6 +118,7 @@ package enum AdminRoutes {
         PeerPage("traces", .closed) {
             JSON.line(TraceStory.all(of: $1, in: $0.tracer, node: $0.served.name))
         },
+        PeerPage("traps", .open) { host, _ in Array(host.trapTexts.utf8) },
     ]
 
     /// The plan of an action on a break names its merchant and amount.
