@@ -120,14 +120,19 @@ struct DoubtTests {
     @Test("a deferred payment that is canceled after the opening is like its lost charge")
     func canceledDeferral() throws {
         let deferred = Walk(.automatic).after(.deferring())
-        func row(_ reason: CancellationReason?, _ doubt: Doubt) -> WatchedCharge? {
-            doubt.watch(from: deferred.payment, to: deferred.after(.cancel(reason: reason)).payment)
+        func row(_ reason: CancellationReason?, _ doubt: Doubt, hasStandIn: Bool = false)
+            -> WatchedCharge?
+        {
+            doubt.watch(
+                from: deferred.payment, to: deferred.after(.cancel(reason: reason)).payment,
+                hasStandIn: hasStandIn)
         }
         let canceled = try #require(row(nil, Self.doubt()))
         let lost = WatchedCharge(Walk.paid.payment, .lost)
         #expect(canceled.side == .canceled && canceled.likeness == lost.likeness)
         #expect(lost.twinRanks.contains { $0.contains(canceled.rank) })
-        #expect(row(.duplicate, Self.doubt()) == nil)
+        #expect(row(.duplicate, Self.doubt(), hasStandIn: true) == nil)
+        #expect(row(.duplicate, Self.doubt()) == canceled)
         #expect(row(nil, Self.doubt(until: Fixture.start)) == nil)
     }
 

@@ -283,6 +283,57 @@ private struct Copy {
         let second = try payout(111, isAdopted: true)
         let found = second.double(of: lost, at: Fixture.start, in: SupportedVersions.current.newest)
         #expect(found?.id == "\(second.id):double")
+
+        let clearing = MetadataUpdate(clearsAll: true, entries: [])
+        let cleared = try lost.decide(.update(clearing), at: Fixture.start).get()
+            .recording(isAdopted: lost.isAdopted, in: .twentySixth)
+        #expect(again.mayRepeat(try Payout(encoded: cleared.encoded)))
+        let copied = second.recording(isAdopted: false, in: .twentySixth)
+        #expect(!again.mayRepeat(try Payout(encoded: copied.encoded)))
+        #expect(again.recording(isAdopted: false, in: .twentySixth) == again)
+        #expect(lost.recording(isAdopted: true, in: .twentyFifth) == lost)
+    }
+
+    @Test("no update or erasure changes whether a payment is adopted", arguments: [false, true])
+    func adoptionLasts(isStored: Bool) throws {
+        let context = Copy(.automatic).walk.context
+        func updated(_ old: Payment, to entries: Metadata) throws -> Payment {
+            var (payment, update) = (old, PaymentUpdate())
+            var traces = TraceAllocator(shard: 0, next: 0)
+            update.metadata = MetadataUpdate(clearsAll: true, entries: entries)
+            let events = old.decide(.update(update, method: nil), in: context, traces: &traces)
+            for event in try events.get() { try payment.evolve(event) }
+            return try Payment(encoded: payment.encoded)
+        }
+        let new = try AcquirerRecord(
+            link: "a", reference: "000000000000", merchant: "", maskedNumber: "424242******4242",
+            currency: 840, movements: [.init(kind: .sale, sequence: 0, amount: 1000)]
+        ).creation(
+            for: Copy.owner, in: context, random: SeededSource(seed: 1),
+            version: isStored ? .twentySixth : .twentyFifth)
+        let cleared = try updated(Payment(new), to: [])
+        #expect(cleared.isAdopted && cleared.erased.isAdopted)
+        #expect(cleared.terms.details.isAdopted == isStored)
+        #expect(try !updated(Walk.paid.payment, to: new.terms.metadata).isAdopted)
+    }
+
+    @Test("the refund of a double knows its break without metadata") func markedRefund() throws {
+        var found = ClearingBreak(
+            id: "break", kind: .double, source: "a", subject: "", detail: "", since: Fixture.start)
+        let copy = Copy(.automatic)
+        var (payment, traces) = (copy.payment, TraceAllocator(shard: 0, next: 100))
+        let events = try payment.decide(
+            .refund(amount: nil, reason: .duplicate, metadata: []), in: copy.walk.context,
+            traces: &traces
+        ).get()
+        #expect(found.marking(events, in: .twentyFifth) == events)
+        for event in found.marking(events, in: .twentySixth) { try payment.evolve(event) }
+        var failed = try Payment(encoded: payment.erased.encoded)
+        try failed.evolve(.effectRefused(number: 0, responseCode: "13", at: Fixture.start))
+        #expect(failed.unrefundedDoubles(since: payment) == ["break"])
+
+        found.resolution = ClearingBreak.resolution(noting: "it is refunded: by hand")
+        #expect(!found.isRefunded)
     }
 
     @Test("a second restore explains the first one's lines, however far the test clock has moved")

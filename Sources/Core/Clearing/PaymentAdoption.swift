@@ -189,11 +189,21 @@ extension CardFacts {
     var isUnknown: Bool { lastFour == "0000" && expiry == Self.adoptedExpiry }
 }
 
+extension Payment {
+    /// Whether a restore has made it from a counterpart's record. One from before version 26 shows
+    /// that by the card of its creation, which no update or erasure changes.
+    public var isAdopted: Bool {
+        if terms.details.isAdopted { return true }
+        guard case .card(let card)? = facts.method?.instrument else { return false }
+        return card.expiry == CardFacts.adoptedExpiry
+    }
+}
+
 extension AcquirerRecord {
     /// The lost payment, as far as the acquirer knows it. Its card has no number and no real
     /// expiry.
     ///
-    /// - Parameter version: that of the cluster, which limits the brands.
+    /// - Parameter version: that of the cluster, which limits the brands and the facts.
     public func creation(
         for owner: MerchantMode, in context: DecisionContext, random: any RandomSource,
         version: ClusterVersion = .first, stem: IdentifierStem? = nil
@@ -209,12 +219,13 @@ extension AcquirerRecord {
             lastFour: String(("0000" + maskedNumber).suffix(4)),
             expiry: CardFacts.adoptedExpiry, funding: .unknown,
             fingerprint: Base62.random(16, from: random), hasVerificationCode: false)
-        let terms = PaymentTerms(
+        var terms = PaymentTerms(
             amount: Money(minorUnits: amount, currency: currency),
             capture: first.kind == .sale ? .automatic : .manual, description: nil,
             receiptEmail: nil, statementDescriptor: nil, statementDescriptorSuffix: nil,
-            metadata: [MetadataEntry(key: "sunny_adopted", value: reference)],
+            metadata: [MetadataEntry(key: MetadataEntry.adoptedKey, value: reference)],
             holdOptions: first.kind == .sale ? .none : context.offer)
+        terms.details.isAdopted = version.supports(.adoptionFacts)
         return PaymentCreated(
             id: PaymentID(stem: stem ?? IdentifierStem(slot: slot, random: random)),
             merchant: owner.merchant, isLive: owner.isLive, at: first.time(near: context.now),

@@ -35,7 +35,8 @@ extension Treasury {
         switch command {
         case .createPayout(let amount, let description, let metadata):
             let payout = try await createPayout(
-                amount, of: owner, period: nil, description, metadata)
+                amount, of: owner, period: nil, description, metadata
+            ).recording(isAdopted: false, in: shard.host.clusterVersion)
             facts.append(payout.fact(after: nil))
             facts += await LostMoney(treasury: self).double(ofNew: payout)
             return .payout(payout)
@@ -94,8 +95,10 @@ extension Treasury {
             throw .money(.noSuchPayout)
         }
         if case .cancel = command, shard.window.mayHaveSent(payout) { throw .money(.inDoubt) }
-        let next = try payout.decide(command, at: shard.clock.now(isLive: owner.isLive)).get()
-        if next != payout { facts.append(next.fact(after: payout)) }
+        var next = try payout.decide(command, at: shard.clock.now(isLive: owner.isLive)).get()
+        guard next != payout else { return .payout(payout) }
+        next = next.recording(isAdopted: payout.isAdopted, in: shard.host.clusterVersion)
+        facts.append(next.fact(after: payout))
         return .payout(next)
     }
 

@@ -158,7 +158,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
             return .breaks(found)
         case .break(let ask): return await BreakDesk(treasury: self).answer(ask).map { .break($0) }
         case .window(let ask): return await WindowKeeper(treasury: self).answer(ask)
-        case .resolve(let id, let note):
+        case .resolve(let id, let given):
+            let note = ClearingBreak.resolution(noting: given)
             return await inLane { treasury in
                 guard var found = await treasury.replica.clearingBreak(id) else {
                     return .breaks([])

@@ -179,13 +179,18 @@ extension Payment {
         }
     }
 
-    /// The metadata by which the refund of a double names its break.
+    /// The metadata that shows merchants the break which the refund of a double ends.
     public static let doubleKey = "sunny_double"
 
     /// The breaks of doubles whose refunds have failed, or were canceled, since an earlier state.
+    /// For a refund without a `breakID` the name is a guess, which the break has to confirm.
     public func unrefundedDoubles(since old: Payment) -> [String] {
         zip(old.refunds, refunds).filter { $0.counts && !$1.counts && hasPayersMoney }
-            .compactMap { $1.metadata.first { $0.key == Self.doubleKey }?.value }
+            .compactMap { _, refund -> String? in
+                guard refund.reason == .duplicate else { return nil }
+                let shown = refund.metadata.first { $0.key == Self.doubleKey }?.value
+                return refund.breakID ?? shown ?? "\(id):double"
+            }
     }
 
     /// Whether its money is of an attempt from before the opening that an earlier state lacked, or
@@ -210,6 +215,28 @@ extension Payment {
 
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
+}
+
+extension ClearingBreak {
+    /// Begins the resolution of a double that the gateway has refunded.
+    public static let refunded = "it is refunded: "
+
+    public var isRefunded: Bool { resolution?.hasPrefix(Self.refunded) == true }
+
+    /// An operator's note as a resolution, which never reads as the gateway's refund.
+    public static func resolution(noting note: String) -> String {
+        note.hasPrefix(refunded) ? "note: " + note : note
+    }
+
+    /// The events of the order that ends this double, with its id in their refund.
+    public func marking(_ events: [PaymentEvent], in version: ClusterVersion) -> [PaymentEvent] {
+        guard version.supports(.adoptionFacts) else { return events }
+        return events.map { event in
+            guard case .refundCreated(var refund) = event else { return event }
+            refund.breakID = id
+            return .refundCreated(refund)
+        }
+    }
 }
 
 extension Doubt {

@@ -95,9 +95,10 @@ extension Doubt {
     }
 
     /// The row for a step that cancels a deferred payment from before the opening. One that ends as
-    /// a duplicate has its charge already.
-    public func watch(from old: Payment, to new: Payment) -> WatchedCharge? {
-        guard old.isAtRisk, case .canceled(_, let reason) = new.status, reason != .duplicate,
+    /// a duplicate of its stand-in has its charge already. Merchants give that reason too.
+    public func watch(from old: Payment, to new: Payment, hasStandIn: Bool) -> WatchedCharge? {
+        guard old.isAtRisk, case .canceled(_, let reason) = new.status,
+            reason != .duplicate || !hasStandIn,
             old.deferral?.presence.offline?.storedAt ?? old.created < end
         else { return nil }
         return WatchedCharge(new, .canceled)
@@ -151,7 +152,7 @@ extension Payout {
     /// Whether it may be the repetition of an adopted payout, whose idempotency key is lost.
     public func mayRepeat(_ lost: Payout) -> Bool {
         id != lost.id && terms.amount == lost.terms.amount && lost.status != .failed
-            && lost.metadata.contains { $0.key == "sunny_adopted" }
+            && lost.isAdopted
     }
 
     /// Its break if it may repeat that payout.

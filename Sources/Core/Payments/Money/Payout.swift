@@ -73,6 +73,11 @@ public enum PayoutCommand: Hashable, Sendable {
     case update(MetadataUpdate)
 }
 
+extension MetadataEntry {
+    /// Shows merchants the payments and payouts that a restore has adopted. They may edit it.
+    public static var adoptedKey: String { "sunny_adopted" }
+}
+
 /// One payout with its ledger entries.
 public struct Payout: Hashable, Sendable {
     public enum State: Hashable, Sendable {
@@ -107,6 +112,20 @@ public struct Payout: Hashable, Sendable {
     public private(set) var state = State.pending
     public private(set) var metadata: Metadata
     public private(set) var ledger: [LedgerEntry] = []
+    /// Stored from version 26 on, unless the payout is not adopted and its metadata agrees.
+    private var storedAdoption: Bool?
+
+    /// Whether a restore has made it from a bank's record. An older row goes by its metadata.
+    public var isAdopted: Bool {
+        storedAdoption ?? metadata.contains { $0.key == MetadataEntry.adoptedKey }
+    }
+
+    /// The same with that fact, whatever its metadata says. For each new or changed metadata.
+    public func recording(isAdopted fact: Bool, in version: ClusterVersion) -> Payout {
+        var next = self
+        if version.supports(.adoptionFacts), fact || isAdopted { next.storedAdoption = fact }
+        return next
+    }
 
     /// A new payout, or the reason to reject it.
     ///
@@ -259,15 +278,20 @@ extension Payout.State: BinaryCodable {
 }
 
 extension Payout: BinaryCodable {
+    /// Stands before the state, with `storedAdoption`.
+    private static let adoptionTag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(id, terms, version, state)
-        writer.fields(metadata, ledger)
+        writer.fields(id, terms, version)
+        if let storedAdoption { writer.fields(Self.adoptionTag, storedAdoption) }
+        writer.fields(state, metadata, ledger)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         id = try reader.field()
         terms = try reader.field()
         version = try reader.field()
+        storedAdoption = try reader.readTag(Self.adoptionTag) ? try reader.field(Bool.self) : nil
         state = try reader.field()
         metadata = try reader.field()
         ledger = try reader.field()

@@ -76,10 +76,13 @@ extension RefundFailure: BinaryCodable {
 extension Refund: BinaryCodable {
     /// Stands before the state, with the identity.
     private static let identityTag: UInt8 = 0x80
+    /// Stands before that, with `breakID`.
+    private static let breakTag: UInt8 = 0x81
 
     public func encode(to writer: inout ByteWriter) {
         writer.fields(number, amount, reason?.rawValue, metadata)
         writer.fields(created, trace)
+        if let breakID { writer.fields(Self.breakTag, breakID) }
         if let identity { writer.fields(Self.identityTag, identity) }
         switch state {
         case .requested: writer.fields(0)
@@ -97,6 +100,7 @@ extension Refund: BinaryCodable {
         metadata = try reader.readMetadata()
         created = try reader.field()
         trace = try reader.field()
+        breakID = try reader.readTag(Self.breakTag) ? try reader.field(String.self) : nil
         let start = reader.offset
         var tag = try reader.readByte()
         identity = tag == Self.identityTag ? try reader.field(RefundIdentity.self) : nil
@@ -171,9 +175,12 @@ extension TermsDetails: BinaryCodable {
         static let challenged = isEnabled | allowsRedirects
         /// Nor this one: it is the very first, and the origin of receipts follows.
         static let hasReceipts = isForOffSession
+        /// Nor these: they mark an adopted payment, before all prefixes.
+        static let adopted = asynchronous | allowsRedirects
     }
 
     public func encode(to writer: inout ByteWriter) {
+        if isAdopted { writer.fields(Flag.adopted) }
         writer.writeBillingPrefix(invoice)
         writer.writeRegionalPrefix(methods)
         if let inlineReceiptOrigin { writer.fields(Flag.hasReceipts, inlineReceiptOrigin) }
@@ -204,6 +211,7 @@ extension TermsDetails: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
+        let isAdopted = try reader.readTag(Flag.adopted)
         let invoice = try reader.readBillingPrefix(InvoiceID.self)
         let methods = try reader.readRegionalPrefix(MethodTerms.self)
         var (flags, judgement) = (try reader.readByte(), Judgement.none)
@@ -237,7 +245,7 @@ extension TermsDetails: BinaryCodable {
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
         inlineStatementText = try reader.field()
         self.judgement = judgement
-        (self.methods, self.invoice) = (methods, invoice)
+        (self.methods, self.invoice, self.isAdopted) = (methods, invoice, isAdopted)
         inlineReceiptOrigin = receiptOrigin
         self.confirmsManually = confirmsManually
         self.challengeRequest = challengeRequest

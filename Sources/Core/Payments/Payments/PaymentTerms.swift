@@ -109,6 +109,8 @@ public struct TermsDetails: Hashable, Sendable {
     public package(set) var methods: MethodTerms?
     /// The invoice that it pays. From version 23 on.
     public package(set) var invoice: InvoiceID?
+    /// A restore has made the payment from a counterpart's record. From version 26 on.
+    public package(set) var isAdopted = false
 
     public init(
         capturesAsynchronously: Bool = false, automaticMethods: AutomaticMethods? = nil,

@@ -42,6 +42,8 @@ public struct Refund: Hashable, Sendable {
     public package(set) var state: State
     /// Nil until a processor over HTTPS has named it. From version 20 of the cluster on.
     public internal(set) var identity: RefundIdentity?
+    /// The break of the double charge that it pays back. From version 26 on.
+    public package(set) var breakID: String?
 
     public var processorID: String? { identity?.id }
     /// Whether the processor has made it without our order.

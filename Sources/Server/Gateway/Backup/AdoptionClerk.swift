@@ -126,10 +126,11 @@ package struct AdoptionClerk {
                 return []
             }
             let terms = try await terms(of: line, id, at: bank, merchants, time)
-            let mark = MetadataEntry(key: "sunny_adopted", value: bank)
+            let mark = MetadataEntry(key: MetadataEntry.adoptedKey, value: bank)
             guard case .success(let new) = Payout.create(id, terms, metadata: [mark], payable: .max)
             else { throw ClearingError("its amount cannot be paid out") }
-            (payout, facts) = (new, [new.fact(after: nil)])
+            let adopted = new.recording(isAdopted: true, in: shard.host.clusterVersion)
+            (payout, facts) = (adopted, [adopted.fact(after: nil)])
         }
         guard let payout,
             case .success(let sent) = payout.decide(

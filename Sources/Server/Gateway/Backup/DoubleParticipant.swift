@@ -19,7 +19,8 @@ extension WatchedCharge {
     {
         for id in new.unrefundedDoubles(since: old) {
             guard var found = await shard.replica.clearingBreak(id), found.twin != nil,
-                found.twin == new.id || PaymentID(found.subject) == new.id
+                found.twin == new.id || PaymentID(found.subject) == new.id,
+                found.isRefunded || new.refunds.contains(where: { $0.breakID == id })
             else { continue }
             found.resolution = nil
             return [.stored([.break(found)])]
@@ -34,7 +35,9 @@ extension WatchedCharge {
             let doubt = shard.window.newest(isLive: new.isLive)
         else { return [] }
         guard new.hasPayersMoney, let attempt = new.attempts.last else {
-            return doubt.watch(from: old, to: new).map { [$0.fact] } ?? []
+            guard new.statusName == .canceled else { return [] }
+            let hasStandIn = await shard.hasStandIn(for: new)
+            return doubt.watch(from: old, to: new, hasStandIn: hasStandIn).map { [$0.fact] } ?? []
         }
         let isInTime = doubt.mayBeRepeated(by: new, isOpen: shard.mayRepeatLostAttempt(of: new))
         let isLost = new.hasUnawaitedMoney(since: old, opening: doubt.end)

@@ -66,8 +66,7 @@ struct PaymentIdentity {
     private func hasLostKey(_ payment: Payment, at now: Timestamp) -> Bool {
         guard shard.onLoop({ $0.openedAt }) != nil else { return false }
         return now < payment.created.advanced(byMilliseconds: Self.keptMilliseconds)
-            || shard.wasRestoredLately
-                && payment.terms.metadata.contains { $0.key == "sunny_adopted" }
+            || shard.wasRestoredLately && payment.isAdopted
     }
 }
 

@@ -175,7 +175,7 @@ extension CheckoutSession {
 extension Payment {
     fileprivate var isUnclaimed: Bool {
         hasPayersMoney && terms.details.invoice == nil && terms.details.session == nil
-            && terms.metadata.contains { $0.key == "sunny_adopted" }
+            && isAdopted
     }
 }
 

@@ -23,7 +23,6 @@ struct DoubleDesk {
     private static let pageSize = 100
     /// Half of the trace numbers that an opening skips at the least.
     private static let clusterGap: UInt64 = 5_000_000
-    private static let refunded = "it is refunded: "
 
     var hasUnchecked: Bool {
         get async { await !rows(of: WatchedCharge.uncheckedList, limit: 1).isEmpty }
@@ -300,7 +299,7 @@ struct DoubleDesk {
     ) async -> BreakAnswer? {
         var stored = await replica.clearingBreak(name)
         if stored == nil { stored = await double(id, other, isExact: false) }
-        if let text = stored?.resolution, text.hasPrefix(Self.refunded) { return .done(text) }
+        if let text = stored?.resolution, stored?.isRefunded == true { return .done(text) }
         guard var found = stored, let lost = await replica.payment(id), lost.hasPayersMoney,
             let twin = await replica.payment(other), twin.hasPayersMoney
         else { return .refused("one of the two has been refunded or disputed: resolve the break") }
@@ -326,13 +325,13 @@ struct DoubleDesk {
             : .cancel(reason: .duplicate)
         let cause = isHold ? "is captured" : "has no card"
         let text = isLost ? "\(id)" : "\(other) in place of \(id), which \(cause)"
-        var answer: BreakAnswer? = .done(Self.refunded + text)
+        var answer: BreakAnswer? = .done(ClearingBreak.refunded + text)
         let context = clearing.context
         switch shard.traces.use({ payment.decide(command, in: context, traces: &$0) }) {
         case .failure(let refusal): answer = .refused("\(payment.id) refuses that: \(refusal)")
         case .success where isTrial: break
         case .success(let events):
-            let resolution = "\(Self.refunded)\(text): \(note)"
+            let resolution = "\(ClearingBreak.refunded)\(text): \(note)"
             found.resolution = resolution
             // After a second restore, other breaks may name this charge too.
             let changed = others.compactMap {
@@ -340,7 +339,8 @@ struct DoubleDesk {
             }
             let rows = ([found] + changed).map(MoneyRow.break)
             let fact = ShardEvent.payment(
-                PaymentScope(payment), base: payment.version, events: events)
+                PaymentScope(payment), base: payment.version,
+                events: found.marking(events, in: context.clusterVersion))
             if await !shard.proposeCertainly([fact, .stored(rows)]) { answer = nil }
         }
         await actor.release()

@@ -1,3 +1,4 @@
+import Clearing
 import Payments
 import Primitives
 
@@ -169,8 +170,4 @@ extension Subscription {
         let interval = items.first?.price.recurring?.interval
         return (interval == .day ? 1 : interval == .week ? 7 : 31) * CivilDay.milliseconds
     }
-}
-
-extension Payment {
-    fileprivate var isAdopted: Bool { terms.metadata.contains { $0.key == "sunny_adopted" } }
 }

@@ -387,7 +387,7 @@ final class RestoreRun: @unchecked Sendable {
         let seen = [
             (
                 "charge_adopted",
-                payments.contains { $0.terms.metadata.contains { $0.key == "sunny_adopted" } }
+                payments.contains { $0.isAdopted }
             ),
             ("refund_adopted", payments.contains { $0.refunds.contains(where: \.isAdopted) }),
             ("deferred", payments.contains { $0.offline != nil && $0.offline?.device == nil }),
