@@ -59,6 +59,7 @@ final class CertificateWatch: Sendable {
     }
 
     /// Operators whose rights have ended are left out: their certificates need no renewal.
+    /// Blocks.
     func lives(revoked: [String], at now: Timestamp) -> [String: CertificateLife] {
         var lives = trusted.merging(hostLinks.lives) { $1 }
         lives["node"] = channels?.life

@@ -76,10 +76,10 @@ final class HostLinks: Sendable {
     }
 
     /// Looks for renewed files until the loop ends.
-    func watch(_ node: Node) async {
+    func watch(_ process: NodeProcess) async {
         while !channels.isEmpty {
-            await node.pause(for: Self.lookInterval)
-            reload()
+            await process.node.pause(for: Self.lookInterval)
+            _ = await process.probe { self.reload() }
         }
     }
 

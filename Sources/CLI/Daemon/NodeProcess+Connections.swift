@@ -73,7 +73,7 @@ extension NodeProcess {
         await node.start()
         // For as long as the loop runs.
         Task { await StandingWarnings.repeatedly(self) }
-        Task { await files.hostLinks.watch(node) }
+        Task { await files.hostLinks.watch(self) }
     }
 
     private static func listen(

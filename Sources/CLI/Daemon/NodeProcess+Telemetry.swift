@@ -12,10 +12,28 @@ import Remote
 import Renewal
 import Settings
 import Telemetry
+import Transport
 
 extension NodeProcess {
     /// The metrics outside the registry.
     func presentMetrics() async -> String {
+        let found = MetricRegistry()
+        if file.lake != nil {
+            found.report(
+                "sunny_lake_lag_seconds",
+                "Time since the lake last had all changes of the shards led here.",
+                await node.router.lakeLag().components.seconds)
+        }
+        found.report(
+            "sunny_assessment_due_seconds", "When each assessment becomes overdue, in Unix time.",
+            by: "assessment", assessments.deadlines)
+        let revoked = await node.revokedOperators
+        let machine = await probe { machineMetrics(revoked: revoked) }
+        return await NodeMetricsText.text(served) + found.exposition() + (machine ?? "")
+    }
+
+    /// Blocks.
+    private func machineMetrics(revoked: [String]) -> String {
         let found = MetricRegistry()
         var disk = statvfs()
         if statvfs(file.configuration.dataDirectory, &disk) == 0 {
@@ -26,25 +44,33 @@ extension NodeProcess {
                 "sunny_disk_size_bytes", "The size of the data folder's disk.",
                 disk.f_blocks &* disk.f_frsize)
         }
-        if file.lake != nil {
-            found.report(
-                "sunny_lake_lag_seconds",
-                "Time since the lake last had all changes of the shards led here.",
-                await node.router.lakeLag().components.seconds)
-        }
-        let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
         found.report(
             "sunny_first_start_offered", "1 while the ConfigMap first-start exists.",
             FirstStartMark.isStillOffered)
-        found.report(
-            "sunny_assessment_due_seconds", "When each assessment becomes overdue, in Unix time.",
-            by: "assessment", assessments.deadlines)
-        return await NodeMetricsText.text(served) + found.exposition()
-            + ProcessMetrics.text(started: started, certificates: lives)
+        let lives = certificates.lives(revoked: revoked, at: CivilClock.now)
+        return found.exposition() + ProcessMetrics.text(started: started, certificates: lives)
+    }
+
+    /// More than all scrapers and consoles ask for at once.
+    private static let probeCountMax = 64
+
+    /// Runs a look at files or disks, which may hang: peers' pages are made on the loop, and
+    /// Swift's pool has few threads. Nil while too many looks wait.
+    func probe<Value: Sendable>(_ look: @escaping @Sendable () -> Value) async -> Value? {
+        guard probeWorker.queuedCount < Self.probeCountMax else { return nil }
+        let value: Value = await withCheckedContinuation { continuation in
+            probeWorker.submit(look) { continuation.resume(returning: $0) }
+        }
+        return value
+    }
+
+    func certificateLives() async -> [String: CertificateLife] {
+        let revoked = await node.revokedOperators
+        return await probe { certificates.lives(revoked: revoked, at: CivilClock.now) } ?? [:]
     }
 
     func safeguards() async -> SafeguardsPage {
-        let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
+        let lives = await certificateLives()
         return await SafeguardsPage(served, file, certificates: lives, metrics: metrics)
     }
 

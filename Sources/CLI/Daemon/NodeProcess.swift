@@ -43,6 +43,8 @@ struct NodeProcess: Sendable {
     /// For keys and certificates; nil without a signer.
     let certificateWorker: WorkerThread?
     let certificates: CertificateWatch
+    /// For looks at files and disks. It is not joined at the end: a mount may hang.
+    let probeWorker: WorkerThread
     /// Nil without a destination.
     let archiveProbe: ArchiveProbe?
     /// Read once, as only the end of a process adds a report.
@@ -106,6 +108,7 @@ struct NodeProcess: Sendable {
             archivists = try (objects == nil ? [] : ["archive", "backup", "keyring"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
+            probeWorker = try WorkerThread(name: "probes", loop: loop)
             configuration = try files.hostLinks.configuration(on: loop)
             certificateWorker =
                 file.credentials?.signer == nil

@@ -4,9 +4,11 @@ import Glibc
 import Primitives
 import Renewal
 import Telemetry
+import Transport
 
 /// The metrics that members and edges have alike.
 enum ProcessMetrics {
+    /// Blocks.
     static func text(started: Timestamp, certificates lives: [String: CertificateLife]) -> String {
         let (found, build) = (MetricRegistry(), VersionReport())
         var (limit, time) = (rlimit(), timespec())
@@ -19,6 +21,9 @@ enum ProcessMetrics {
             "process_open_fds", "Open file descriptors.",
             Files.names(in: "/proc/self/fd").count)
         found.report("process_max_fds", "The limit of open file descriptors.", limit.rlim_cur)
+        found.report(
+            "sunny_log_lines_dropped_total", "Log lines dropped while standard error was not read.",
+            StandardError.droppedCount)
         found.gauge(
             "sunny_build_info", "The release and commit of the program.", labels: "version",
             "commit"

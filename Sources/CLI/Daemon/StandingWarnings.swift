@@ -50,8 +50,7 @@ struct StandingWarnings {
 
     private mutating func lookAtCertificates() async {
         let now = CivilClock.now
-        let lives = process.certificates.lives(
-            revoked: await process.node.revokedOperators, at: now)
+        let lives = await process.certificateLives()
         for (name, life) in lives.sorted(by: { $0.key < $1.key }) where life.due <= now {
             let isOver = life.end <= now
             guard isDue("\(name) \(life.end.seconds) \(isOver)") else { continue }

@@ -3,8 +3,8 @@ import Glibc
 
 /// Ends the real process.
 ///
-/// It writes one line to standard error and leaves by `_exit`, which runs no exit handler, flushes
-/// no buffer and waits for no thread: each of those might still send an acknowledgement or write a
+/// It writes one line to standard error, behind the log's, and leaves by `_exit`, which runs no
+/// exit handler and joins no thread: each of those might still send an acknowledgement or write a
 /// file in a process that has just found out that it must not be trusted. The journal has
 /// everything that matters, and the next start recovers from it.
 public struct ProcessHalt: NodeHalt {
@@ -26,18 +26,11 @@ public struct ProcessHalt: NodeHalt {
 
     private func end(_ reason: String, _ status: Int32) {
         let oneLine = String(reason.map { $0.isNewline ? " " : $0 })
-        var rest = Array("sunny: halted: \(oneLine)\n".utf8)[...]
-        while !rest.isEmpty {
-            // The bytes are lent for the call. A line that cannot be written is given up.
-            let count = unsafe rest.withUnsafeBytes { bytes in
-                unsafe write(STDERR_FILENO, bytes.baseAddress, bytes.count)
-            }
-            if count > 0 {
-                rest = rest.dropFirst(count)
-            } else if count == 0 || errno != EINTR {
-                break
-            }
+        let text = "sunny: halted: \(oneLine)\n"
+        if !StandardError.enqueue(text, isUrgent: true) {
+            StandardError.write(Array(text.utf8)[...], to: STDERR_FILENO)
         }
+        StandardError.flush()
         _exit(status)
     }
 }

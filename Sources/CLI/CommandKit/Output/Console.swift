@@ -1,6 +1,7 @@
 import ArgumentParser
 import Glibc
 import Synchronization
+import Transport
 
 /// Standard output is for data, standard error for talk.
 package enum Console {
@@ -9,7 +10,13 @@ package enum Console {
 
     package static func print(_ line: String) { write(line + "\n", to: STDOUT_FILENO) }
 
-    package static func complain(_ line: String) { write(line + "\n", to: STDERR_FILENO) }
+    /// Never blocks in a process that has a log; see `StandardError`.
+    package static func complain(_ line: String) { tell(line, isUrgent: true) }
+
+    static func tell(_ line: String, isUrgent: Bool) {
+        let text = line + "\n"
+        if !StandardError.enqueue(text, isUrgent: isUrgent) { write(text, to: STDERR_FILENO) }
+    }
 
     /// Empties the screen, where standard output is one.
     package static func clear() {

@@ -4,6 +4,7 @@ package import Logging
 import Primitives
 import Synchronization
 import Telemetry
+import Transport
 
 /// How a log is written.
 package enum LogFormat: String, ExpressibleByArgument, CaseIterable {
@@ -25,6 +26,7 @@ package struct LineLog: LogHandler {
 
     /// A logger for a process that is called `name`.
     package static func logger(_ name: String, _ format: LogFormat) -> Logger {
+        StandardError.startQueue()
         var logger = Logger(label: name) { _ in LineLog(format: format) }
         logger[metadataKey: "process"] = "\(name)"
         return logger
@@ -37,7 +39,7 @@ package struct LineLog: LogHandler {
 
     /// The last lines of this process, for `sunny logs`.
     private static let recent = Mutex(Ring<LogLine>(countMax: 10_000))
-    /// By the place in the code. Writing blocks the caller, which may be the node's loop.
+    /// By the place in the code, so that one kind of line does not push out all others.
     private static let flood = Mutex(LogThrottle<String>(interval: .seconds(1), burst: 200))
     private static let begun = (instant: ContinuousClock.now, name: time())
 
@@ -53,7 +55,7 @@ package struct LineLog: LogHandler {
             time: Self.time(), level: "\(event.level)", process: process,
             message: "\(event.message)", fields: fields)
         Self.recent.withLock { $0.append(line) }
-        Console.complain(line.text(format))
+        Console.tell(line.text(format), isUrgent: false)
     }
 
     /// - Parameter number: of the first line; a negative one counts from the end.

@@ -1,4 +1,5 @@
 import Glibc
+import Transport
 
 /// The signals that a command waits for on the main thread.
 ///
@@ -36,5 +37,6 @@ package struct Signals {
 /// Ends the process without running exit handlers: other threads still work, and their objects must
 /// not be destroyed. Everything that matters is on disk, or written to a descriptor.
 package func endProcess(_ status: Int32) -> Never {
+    StandardError.flush()
     _exit(status)
 }
