@@ -67,6 +67,18 @@ import Testing
         #expect(lackCount > 0 && resumedCount > 0 && entryCount > 0)
     }
 
+    @Test("a snapshot whose first piece is damaged is made anew")
+    func damagedFirstPiece() throws {
+        var options = SnapshotScenario.Options()
+        options.damagesFirstPiece = true
+        let verdict = try SnapshotScenario.run(seed: 3, options: options)
+        #expect(verdict.violations == [])
+        let isReplaced = verdict.notices.contains {
+            if case .abandoned(.flawed("its first piece"), _) = $0 { true } else { false }
+        }
+        #expect(isReplaced)
+    }
+
     @Test("a seed keeps every promise, and goes the same way twice")
     func deterministic() throws {
         let first = try SnapshotScenario.run(seed: 3)

@@ -206,12 +206,35 @@ extension ShardHost {
                 switch result {
                 case .failure(let error): host.halt.halt("snapshot: \(error)")
                 case .success(let bytes):
+                    guard bytes.count == byteCount else { return host.replace(id, "it is cut") }
+                    if offset == 0 { host.noteBeginning(bytes, of: descriptor, for: peer) }
                     host.raft.onSnapshotRead(
                         for: peer, id: id, offset: offset, bytes: bytes, &host.directives)
                     host.perform()
                 }
             }
         }
+    }
+
+    /// A recipient that rejects the first piece reports no progress, and neither does one behind a
+    /// lossy network. So the leader verifies each third copy of that piece itself.
+    private func noteBeginning(
+        _ piece: [UInt8], of descriptor: SnapshotDescriptor, for peer: MemberID
+    ) {
+        snapshots.delivery.recipients[peer]?.beginningCount += 1
+        guard snapshots.delivery.recipients[peer]?.beginningCount.isMultiple(of: 3) == true
+        else { return }
+        let reader = SnapshotReader(SnapshotHeader(group: group, position: descriptor.position))
+        _ = Task {
+            do throws(SnapshotAbandonment) { _ = try await verify(piece, reader) } catch {
+                replace(descriptor.id, "its first piece")
+            }
+        }
+    }
+
+    /// Gives up a snapshot that is damaged on this disk.
+    private func replace(_ id: UInt64, _ flaw: String) {
+        if snapshots.delivery.log?.id == id { abandonDelivery(.flawed(flaw)) }
     }
 
     /// A recipient has reported its progress.

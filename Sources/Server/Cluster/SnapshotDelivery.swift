@@ -20,6 +20,8 @@ struct SnapshotDelivery: Sendable {
         var storedByteCount: UInt64 = 0
         /// The times that it has dropped its stored part.
         var restartCount = 0
+        /// The times that it has asked for the first piece.
+        var beginningCount = 0
         /// Entries from disk that are in flight: the last one, and the time to send them again.
         var window: (through: LogIndex, until: MonotonicInstant)?
         var entryCount: LogIndex = 0

@@ -15,6 +15,8 @@ public enum SnapshotScenario {
         /// Whether it runs out of room in the middle of a snapshot, and is then killed and stays
         /// down while further payments are made and compacted.
         public var interruptsTransfer = false
+        /// Whether the first snapshot is damaged at its beginning, on its leader's disk.
+        public var damagesFirstPiece = false
 
         public init() {}
     }
@@ -49,9 +51,17 @@ public enum SnapshotScenario {
         let gateway = try GatewayWorld(world, nodeCount: 3, grows: false)
         gateway.keepsLogFor = .zero
         var notices: [SnapshotNotice] = []
+        var isDamageDue = options.damagesFirstPiece
         for node in gateway.nodes {
             if options.interruptsTransfer { node.adjust = { $0.snapshotPieceByteCount = 512 } }
-            node.onNotice = { if case .snapshot(_, let notice) = $0 { notices.append(notice) } }
+            node.onNotice = { [disk = node.process.disk] in
+                guard case .snapshot(let group, let notice) = $0 else { return }
+                notices.append(notice)
+                guard isDamageDue, case .made = notice else { return }
+                for name in disk.names(in: "/data/snapshots") where name.hasPrefix("\(group)-") {
+                    isDamageDue = !disk.flipBit(0, ofByteAt: 12, in: "/data/snapshots/" + name)
+                }
+            }
         }
         gateway.start()
         let recorder = ClientRecorder(gateway)
