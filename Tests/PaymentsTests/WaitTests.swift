@@ -160,6 +160,21 @@ struct WaitTests {
         #expect(failed.waits.first?.subject == .refund(1))
     }
 
+    @Test("an unfinished round is retried within a minute, and slows down to the interval")
+    func rounds() {
+        func tries(failing: Range<Int>, until end: Int) -> [Int] {
+            var rounds = Rounds<Int>(every: .seconds(1800))
+            return (0...end).filter { minute in
+                let now = MonotonicInstant(nanoseconds: 0) + .seconds(minute * 60)
+                guard rounds.isDue(0, at: now) else { return false }
+                rounds.note(0, begunAt: now, isFinished: !failing.contains(minute))
+                return true
+            }
+        }
+        #expect(tries(failing: 30..<32, until: 70) == [0, 30, 31, 32, 62])
+        #expect(tries(failing: 0..<2880, until: 2879).count { $0 >= 1440 } == 48)
+    }
+
     @Test("work that keeps failing slows down, is told once, and begins anew after a success")
     func retries() {
         var retries = Retries<Int>(pauseMax: .seconds(600))

@@ -36,3 +36,24 @@ public struct Retries<Key: Hashable & Sendable>: Sendable {
         runs = runs.filter { isOpen($0.key, $0.value.last) }
     }
 }
+
+/// Work that is done at an interval. A round that was left unfinished is retried sooner.
+public struct Rounds<Key: Hashable & Sendable>: Sendable {
+    private var begun: [Key: MonotonicInstant] = [:]
+    private var unfinished: Retries<Key>
+    private let interval: Duration
+
+    public init(every interval: Duration) {
+        self.interval = interval
+        unfinished = Retries(pauseMax: interval)
+    }
+
+    public func isDue(_ key: Key, at now: MonotonicInstant) -> Bool {
+        begun[key].map { now - $0 >= interval } ?? unfinished.isDue(key, at: now)
+    }
+
+    public mutating func note(_ key: Key, begunAt start: MonotonicInstant, isFinished: Bool) {
+        begun[key] = isFinished ? start : nil
+        unfinished.tried(key, at: start, hasFailed: !isFinished)
+    }
+}

@@ -28,7 +28,7 @@ actor BookReader: LoopActor {
     /// The numbers of the shards that this node feeds now. Loop only.
     private let served: @Sendable () -> [Int]
     private let onNotice: @Sendable (GatewayNotice) -> Void
-    private var readAt: [BookSource: MonotonicInstant] = [:]
+    private lazy var rounds = Rounds<BookSource>(every: interval)
     /// The states of disputes that their shards have committed.
     private var told: [BookSource: Set<ProcessorNotice>] = [:]
     /// The shards that have no doubt about an account.
@@ -40,6 +40,8 @@ actor BookReader: LoopActor {
     private var submissions = Retries<Int>(pauseMax: .seconds(1800))
     /// Whether a fetch of the present account has failed.
     private var hasFailed = false
+    /// Whether a shard has not taken its part of that account.
+    private var isUnfinished = false
     private var pace: ClearingPace
     private var isStopped = false
 
@@ -86,7 +88,7 @@ actor BookReader: LoopActor {
     private func visitAccounts() async {
         let clients = served().isEmpty ? [] : BooksClient.all(of: link, in: directory)
         fetches.keep { source, _ in clients.contains { $0.source == source } }
-        guard !clients.isEmpty else { return (readAt, told) = ([:], [:]) }
+        guard !clients.isEmpty else { return (rounds, told) = (Rounds(every: interval), [:]) }
         view = shards()
         for place in served().filter(view.has) where submissions.isDue(place, at: loop.now) {
             let isDone = await EvidenceCourier(view: view, place: place, clients: clients).run()
@@ -99,7 +101,7 @@ actor BookReader: LoopActor {
             let places = served().filter { view.has($0) && (own == nil || own == $0) }
             if places.isEmpty { fetches.tried(source, at: loop.now, hasFailed: false) }
             guard !isStopped, !places.isEmpty, fetches.isDue(source, at: loop.now),
-                readAt[source].map({ loop.now - $0 >= interval }) ?? true
+                rounds.isDue(source, at: loop.now)
             else { continue }
             if client.isCopyOfMerchants {
                 var parts: [BookAccount] = []
@@ -108,11 +110,13 @@ actor BookReader: LoopActor {
                 }
                 guard BooksClient.readsCopy(with: parts) else { continue }
             }
-            (readAt[source], hasFailed) = (loop.now, false)
+            let start = loop.now
+            (hasFailed, isUnfinished) = (false, false)
             await readDisputes(of: client, for: places)
             let window = await readWindow(of: client, for: places)
             while await readNext(of: client, for: places, window) {}
             fetches.tried(source, at: loop.now, hasFailed: hasFailed)
+            rounds.note(source, begunAt: start, isFinished: !hasFailed && !isUnfinished)
         }
     }
 
@@ -122,7 +126,9 @@ actor BookReader: LoopActor {
             ? certain[client.source] ?? [] : Set(places)
         let window = await WindowReader(client, view, places: places.filter { !known.contains($0) })
         certain[client.source, default: []].formUnion(window.certain)
-        do { try await window.readList() } catch {
+        do {
+            if try await !window.readList() || !window.hasAllAnswers { isUnfinished = true }
+        } catch {
             hasFailed = true
             log("its list is \(error)", client.source, number: 0)
         }
@@ -145,6 +151,8 @@ actor BookReader: LoopActor {
             let linked = LinkedNotice(readable, link: link.name, account: client.source.merchant)
             if await view.shards[place].ask(linked, deadline: loop.now + Self.patience) != nil {
                 known.insert(notice)
+            } else {
+                isUnfinished = true
             }
         }
         told[client.source] = known
@@ -195,7 +203,10 @@ actor BookReader: LoopActor {
                 continue
             }
             let summary = batch?.summary(of: client.source, number: 0)
-            guard let entries = await sort(batch?.lines ?? [], of: client.source) else { continue }
+            guard let entries = await sort(batch?.lines ?? [], of: client.source) else {
+                isUnfinished = true
+                continue
+            }
             for (place, account) in alike {
                 var reason = fault?.description
                 if let batch, let file = summary?.numbered(account.cursor.next.file) {
@@ -205,6 +216,7 @@ actor BookReader: LoopActor {
                             entries[place] ?? [], of: batch, file, account, place)
                         if isRead { await window.passed(batch, at: place) }
                         hasRead = hasRead || isRead
+                        isUnfinished = isUnfinished || !isRead
                         continue
                     }
                 }
@@ -297,7 +309,10 @@ actor BookReader: LoopActor {
         guard !isStopped,
             case .accounts(let found)? = await view.ask(
                 .books(ask), of: place, deadline: loop.now + Self.patience)
-        else { return nil }
+        else {
+            isUnfinished = true
+            return nil
+        }
         return found.first
     }
 

@@ -15,6 +15,7 @@ struct WindowReader {
     private var doubts: [Int: Doubt] = [:]
     /// The shards that have none. No doubt begins in an open cluster.
     private(set) var certain: Set<Int> = []
+    private(set) var hasAllAnswers = false
 
     /// Time for an election and a commit.
     private static let patience = Duration.seconds(3)
@@ -31,12 +32,14 @@ struct WindowReader {
             doubts[place] = found.first { $0.isOpen }
             if doubts[place] == nil { certain.insert(place) }
         }
+        hasAllAnswers = doubts.count + certain.count == places.count
     }
 
-    /// Has the shards adopt the window's part of the processor's list, where it has one.
-    func readList() async throws(BooksFault) {
+    /// Has the shards adopt the window's part of the processor's list, where it has one. False
+    /// when a shard has not answered.
+    func readList() async throws(BooksFault) -> Bool {
         guard let from = doubts.values.map(\.from).min(), let end = doubts.values.map(\.end).max()
-        else { return }
+        else { return true }
         let last = end.advanced(byMilliseconds: Doubt.marginMilliseconds)
         // The parts come in any order. If they do not fit into memory together, a refund may come
         // before its payment, and the second reading finds that.
@@ -47,23 +50,27 @@ struct WindowReader {
             while let period = rest {
                 partCount += 1
                 guard partCount <= Self.partCountMax else { throw .unreadable("it does not end") }
-                guard let part = try await client.listing(of: period) else { return }
+                guard let part = try await client.listing(of: period) else { return true }
                 lines += part.lines.filter { $0.reference != nil && $0.at ?? last <= last }
                 rest = part.rest
                 guard rest == nil || lines.count >= ProcessorBatch.lineCountMax else { continue }
                 isWhole = isWhole && rest == nil
                 lines.sort { ($0.at ?? from, $0.kind.turn) < ($1.at ?? from, $1.kind.turn) }
-                guard await give(ProcessorRecord.all(in: lines, of: client.source)) else { return }
+                guard await give(ProcessorRecord.all(in: lines, of: client.source)) else {
+                    return false
+                }
                 lines = []
             }
             if isWhole { break }
         }
-        for place in doubts.keys.sorted() { await close(at: place) }
+        var isDone = true
+        for place in doubts.keys.sorted() { isDone = await close(at: place) && isDone }
+        return isDone
     }
 
     /// Follows a batch that a shard has read to its end.
     func passed(_ batch: ProcessorBatch, at place: Int) async {
-        if doubts[place]?.isCovered(by: batch) == true { await close(at: place) }
+        if doubts[place]?.isCovered(by: batch) == true { _ = await close(at: place) }
     }
 
     /// False when a shard has not committed its records.
@@ -81,8 +88,8 @@ struct WindowReader {
         return true
     }
 
-    private func close(at place: Int) async {
-        _ = await ask(.window(.close(source: "\(client.source)", .records)), of: place)
+    private func close(at place: Int) async -> Bool {
+        await ask(.window(.close(source: "\(client.source)", .records)), of: place) != nil
     }
 
     private func ask(_ ask: ClearingAsk, of place: Int) async -> ClearingAnswer? {
