@@ -277,6 +277,31 @@ def test_an_unused_copy_of_a_merchants_key_is_not_read_as_the_gateways(tmp_path:
         assert (account(demo, processor.id)["read_through"], breaks(demo)) == (0, [])
 
 
+@pytest.mark.long
+def test_an_account_that_changes_its_payee_settles_each_payment_once(
+    site: Site, tmp_path: Path
+) -> None:
+    with running_processor("stripe", tmp_path / "stripe") as processor:
+        cluster = cluster_at(site, processor)
+        merchant = cluster.v1.accounts.retrieve_current().id
+        own = ["--merchant", merchant, "--file", site.folder / "stripe.env"]
+        must("links", "credentials", "set", "stripe", *own, *cluster.asked)
+        cluster.pay(5000)
+        [file], [link] = cluster.files, cluster.sections["links"]
+        cluster.kill(*cluster.names)
+        cluster.configure(file, links=[link | {"paid_to": "merchant"}])
+        cluster.start().pay(7000)
+        processor.control("settle")
+
+        def settled() -> dict[str, int]:
+            listed = must("settlement", "list", *cluster.asked).get("accounts", [])
+            return {it["name"]: sums["payments"] for it in listed for sums in it["sums"]}
+
+        eventually(lambda: settled() == {"stripe": 5000, f"stripe/{merchant}": 7000})
+        assert must("settlement", "breaks", *cluster.asked) == []
+        must("reconcile", *cluster.asked)
+
+
 def test_reconcile_names_the_payments_that_it_cannot_compare(tmp_path: Path) -> None:
     demo = ProcessorDemo(tmp_path / "demo", "stripe")
     try:

@@ -70,8 +70,21 @@ package final class BookSpool {
             sql: "UPDATE booked SET read = 0 WHERE account = ? AND read", arguments: [account])
     }
 
+    /// After a change of `paid_to`, a link's source and a merchant's may name one account. Each
+    /// line then counts only at the source of its attempt.
+    private func dropSiblingsLines() throws {
+        let link = "substr(account, 1, instr(account || '/', '/') - 1)"
+        try database.execute(
+            sql: """
+                DELETE FROM booked WHERE (account, key) NOT IN (SELECT account, key FROM arranged)
+                AND (\(link), key, instr(account, '/') = 0) IN
+                    (SELECT \(link), key, instr(account, '/') > 0 FROM arranged)
+                """)
+    }
+
     /// Keeps the payments of a period with all their lines, and its lines that have no payment.
     func keep(_ period: Range<Int64>) throws {
+        try dropSiblingsLines()
         for sql in [
             """
             DELETE FROM booked WHERE (account, key) IN
@@ -82,6 +95,7 @@ package final class BookSpool {
     }
 
     func compare(into report: inout ReconciliationReport) throws {
+        try dropSiblingsLines()
         try database.execute(sql: "CREATE INDEX booked_by_key ON booked (account, key)")
         let lines = try database.cachedStatement(
             sql: "SELECT line, read FROM booked WHERE account = ? AND key = ?")

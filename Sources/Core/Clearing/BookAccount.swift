@@ -41,6 +41,17 @@ public struct BookSource: Hashable, Sendable, CustomStringConvertible {
         return merchant == (payee == .merchant ? payment.merchant : nil)
             && own.isOfAttempt(of: reference)
     }
+
+    /// The source of a merchant's payments under the link's other `paid_to`. After a change of that
+    /// setting, both may name one account. Nil for another merchant's source.
+    public func sibling(for owner: MerchantID) -> BookSource? {
+        guard merchant ?? owner == owner else { return nil }
+        return BookSource(link: link, merchant: merchant == nil ? owner : nil)
+    }
+
+    /// The ledger account of lines that the sibling settles. Those of the gateway's payments are
+    /// kept apart, for `BookAccount.hasGatewaysPayments`.
+    public var siblingsAccount: LedgerAccount { merchant == nil ? .suspense : .merchantPending }
 }
 
 /// A shard's part of the books of one account at a processor, with its position in the batches.
@@ -101,6 +112,13 @@ public struct BookAccount: Hashable, Sendable {
         var account = self
         (account.cursor, account.books) = (cursor.inherited, [:])
         return account
+    }
+
+    /// Whether its batches had money of payments that were paid to the gateway.
+    public var hasGatewaysPayments: Bool {
+        guard let source = BookSource(cursor.source) else { return false }
+        let account = source.merchant == nil ? .processorClearing : source.siblingsAccount
+        return books.values.contains { $0[account] != 0 }
     }
 
     /// Whether a further portion of lines is certain to keep all sums within Int64.

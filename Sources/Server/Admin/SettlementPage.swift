@@ -226,7 +226,8 @@ package struct SettlementPage: Codable, Sendable {
                 currency: currency.code,
                 payments: 0 &- sum(.processorClearing, .acquirerReceivable),
                 fees: sum(.processorFees), reserve: sum(.processorReserve), carried: sum(.carried),
-                converted: sum(.conversion), unexplained: 0 &- sum(.suspense), paidOut: sum(.bank))
+                converted: sum(.conversion), unexplained: 0 &- sum(.suspense, .merchantPending),
+                paidOut: sum(.bank))
         }
     }
 

@@ -1,4 +1,4 @@
-import Clearing
+package import Clearing
 import Cluster
 package import Connectors
 import Environment
@@ -237,6 +237,16 @@ extension ShardGateway {
         return await take(lost, link: source.link, account: source.merchant)
     }
 
+    /// See `BookSource.sibling`. Nil without its credential, as its books are then not read. Loop
+    /// only.
+    package nonisolated func sibling(of source: BookSource, for payment: Payment) -> BookSource? {
+        guard let other = source.sibling(for: payment.merchant),
+            routing.directory.credentials.credential(of: other.link, merchant: other.merchant)
+                != nil
+        else { return nil }
+        return other
+    }
+
     /// Commits the consequence of a verified notice. True once that is done, or if it has none.
     ///
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.
@@ -270,6 +280,12 @@ extension ShardGateway {
             }
             // A deposed leader may lack the attempt.
             return await host.readBarrier() && mayAct
+        }
+        // Both sources of one account list each of its disputes.
+        if case .disputed = notice.fact,
+            sibling(of: source, for: payment) == BookSource(link: link, merchant: asked.account)
+        {
+            return true
         }
         if needsBooks {
             return await treasury?.take(notice, at: place, isOwn: asked.account == account) ?? false

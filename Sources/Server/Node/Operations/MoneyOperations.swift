@@ -43,9 +43,13 @@ package actor MoneyOperations: NodePart {
         guard await router.links.ownsAnyLinks else { return nil }
         var clients: [BooksClient] = []
         for client in node.clearing.booksClients() {
-            if client.isCopyOfMerchants {
-                guard let parts = try? await accounts(.account(client.source)) else { return nil }
-                guard BooksClient.readsCopy(with: parts) else { continue }
+            if let sources = client.sourcesOfCopy {
+                var parts: [BookAccount] = []
+                for source in sources {
+                    guard let found = try? await accounts(.account(source)) else { return nil }
+                    parts += found
+                }
+                guard parts.contains(where: \.hasGatewaysPayments) else { continue }
             }
             clients.append(client)
         }

@@ -103,13 +103,7 @@ actor BookReader: LoopActor {
             guard !isStopped, !places.isEmpty, fetches.isDue(source, at: loop.now),
                 rounds.isDue(source, at: loop.now)
             else { continue }
-            if client.isCopyOfMerchants {
-                var parts: [BookAccount] = []
-                for place in view.places {
-                    if let part = await ask(.account(source), of: place) { parts.append(part) }
-                }
-                guard BooksClient.readsCopy(with: parts) else { continue }
-            }
+            if let all = client.sourcesOfCopy, await !haveGatewaysPayments(all) { continue }
             let start = loop.now
             (hasFailed, isUnfinished) = (false, false)
             await readDisputes(of: client, for: places)
@@ -118,6 +112,18 @@ actor BookReader: LoopActor {
             fetches.tried(source, at: loop.now, hasFailed: hasFailed)
             rounds.note(source, begunAt: start, isFinished: !hasFailed && !isUnfinished)
         }
+    }
+
+    private func haveGatewaysPayments(_ sources: [BookSource]) async -> Bool {
+        for source in sources {
+            // After a split, the sums so far are with a shard's parent.
+            for place in view.places {
+                if await ask(.account(source), of: place)?.hasGatewaysPayments == true {
+                    return true
+                }
+            }
+        }
+        return false
     }
 
     private func readWindow(of client: BooksClient, for places: [Int]) async -> WindowReader {

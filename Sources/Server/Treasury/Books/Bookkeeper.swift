@@ -226,6 +226,7 @@ struct Bookkeeper {
             source.made(payment.attempts[place.number], of: payment, named: reference)
         else {
             if source.disowns(line) { return .suspense }
+            if await isSiblings(line, at: source) { return source.siblingsAccount }
             let amount = line.gross.money(in: link.currencies)?.minorUnits ?? line.gross.units
             throw .broken(
                 .missingWithUs, "a line \(line.kind.rawValue) of \(amount) \(line.gross.currency)")
@@ -238,6 +239,16 @@ struct Bookkeeper {
         let prefixes = shard.routing.directory.connector(of: link.name).abilities.casePrefixes
         return try held[index].clearing.take(
             line, attempt: place.number, hasFailed: hasFailed, casePrefixes: prefixes)
+    }
+
+    /// Whether a line is from the other side of a change of `paid_to`, and is booked there.
+    private func isSiblings(_ line: BookLine, at source: BookSource) async -> Bool {
+        guard let reference = line.reference,
+            let place = await treasury.attempt(reference.attempt, at: source),
+            let payment = await replica.payment(place.payment)
+        else { return false }
+        return shard.sibling(of: source, for: payment)?
+            .made(payment.attempts[place.number], of: payment, named: reference) ?? false
     }
 
     func facts(of held: Held, besides rows: [MoneyRow] = [], isTrial: Bool = false) async

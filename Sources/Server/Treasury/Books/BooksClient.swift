@@ -39,29 +39,24 @@ package struct BooksClient: Sendable {
     /// Whether its listing is of money that is settled.
     package var isAtBank: Bool { books is StatementBooks }
 
-    /// Whether this is the link's own credential, which new payments do not use, and a merchant's
-    /// names the same account. Loop only.
-    package var isCopyOfMerchants: Bool {
+    /// All sources of this account, if this is the link's own credential, which new payments do not
+    /// use, and a merchant's names the same account; otherwise nil. Loop only.
+    ///
+    /// Such a copy is read only if one of them has met payments of the gateway, from before a
+    /// change of `paid_to`. Any other would book the merchant's fees and payouts as the gateway's.
+    package var sourcesOfCopy: [BookSource]? {
         let credentials = directory.credentials
         guard link.payee == .merchant, source.merchant == nil,
             let own = credentials.credential(of: link.name, merchant: nil)
-        else { return false }
-        return credentials.accounts(of: link.name).contains { merchant, _ in
-            guard merchant != nil,
-                let other = credentials.credential(of: link.name, merchant: merchant)
+        else { return nil }
+        let same = credentials.accounts(of: link.name).filter { merchant, _ in
+            guard let other = credentials.credential(of: link.name, merchant: merchant)
             else { return false }
             return other.account == own.account
                 && other.apiKey.reveal { key in own.apiKey.reveal { $0 == key } }
         }
-    }
-
-    /// Whether such a copy is read all the same, given the shards' parts of its books. One that has
-    /// settled payments is from before a change of `paid_to`, and has their refunds and disputes.
-    /// Any other would book the merchant's fees and payouts as the gateway's.
-    package static func readsCopy(with parts: [BookAccount]) -> Bool {
-        parts.contains { part in
-            part.books.values.contains { $0[.processorClearing] != 0 }
-        }
+        return same.count > 1
+            ? same.map { BookSource(link: link.name, merchant: $0.merchant) } : nil
     }
 
     package func batch(after last: String?, from start: Timestamp? = nil) async throws(BooksFault)
