@@ -20,6 +20,13 @@ struct BackupWireTests {
         }
     }
 
+    @Test("tell a change of leader from a failure with the same words")
+    func interruption() throws {
+        #expect(BackupAnswer.interrupted("a").encoded == [32, 1, 0x61])
+        #expect(try BackupAnswer(encoded: [32, 1, 0x61]) == .interrupted("a"))
+        #expect(try BackupAnswer(encoded: [4, 1, 0x61]) == .failed("a"))
+    }
+
     @Test("carry the settings that a takeover drops")
     func droppedSettings() throws {
         let answer = BackupAnswer.tookOver(count: 1, conflicts: ["a"], dropped: ["b"])

@@ -217,6 +217,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case reachability
     /// The mark of an upgrade, apart from the operators' switches.
     case upgradeMarks
+    /// The answer that a change of leader has interrupted a backup.
+    case backupInterruptions
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -255,7 +257,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .billing: .twentyThird
         case .moving: .twentyFourth
         case .leanPayments: .twentyFifth
-        case .adoptionFacts, .reachability, .upgradeMarks: .twentySixth
+        case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions: .twentySixth
         }
     }
 }

@@ -34,6 +34,8 @@ package struct BackupPage: Codable, Sendable {
         /// Nil until it is done.
         package var at: String?
         package var failure: String?
+        /// Whether a change of leader has caused the failure; left out before version 26.
+        package var isInterrupted: Bool?
     }
 
     package let backups: [Backup]
@@ -45,7 +47,10 @@ package struct BackupPage: Codable, Sendable {
         guard let last else { return }
         run = Run(id: last.id, copiedBytes: last.byteCounts.values.reduce(0, +))
         if case .done(let stamp) = last.state { run?.at = CivilText.text(stamp) }
-        if case .failed(let reason) = last.state { run?.failure = reason }
+        if case .failed(let reason) = last.state {
+            run?.failure = reason
+            run?.isInterrupted = last.isInterrupted
+        }
     }
 }
 
@@ -184,7 +189,7 @@ package struct AdoptionInput: AdminInput {
                     replay: RestorePage.Replay(
                         payments: payments, payouts: payouts, through: stamp.milliseconds,
                         held: held))
-            case .failed(let reason): throw AdminError(409, reason)
+            case .failed(let reason), .interrupted(let reason): throw AdminError(409, reason)
             case .working, .stamp, .restoration, .claims, .accounts:
                 await node.pause(for: .milliseconds(50))
             }

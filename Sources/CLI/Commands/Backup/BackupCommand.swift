@@ -45,16 +45,9 @@ struct BackupCreateCommand: ParsableCommand {
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    func run() throws {
-        for _ in 0..<2 {
-            do { return try create() } catch let failure as CommandFailure
-                where failure.what.contains("another leader")
-            { Console.progress("\(failure.what); retrying") }
-        }
-        try create()
-    }
+    func run() throws { try create(retryCount: 2) }
 
-    private func create() throws {
+    private func create(retryCount: Int) throws {
         let input = BackupInput(full: full, keep: keep?.duration.wholeMilliseconds)
         let id = try node.change(
             .create, input, remedy: "try again when the running backup has ended"
@@ -62,6 +55,13 @@ struct BackupCreateCommand: ParsableCommand {
         var progress = ByteProgress()
         while true {
             let page: BackupPage = try node.page("backups")
+            // An older cluster does not tell the cause.
+            if retryCount > 0, let run = page.run, run.id == id, let failure = run.failure,
+                run.isInterrupted ?? true
+            {
+                Console.progress("backup \(id) failed: \(failure); retrying")
+                return try create(retryCount: retryCount - 1)
+            }
             guard let run = page.run, run.id == id, run.failure == nil else {
                 throw CommandFailure(
                     .tryAgain,

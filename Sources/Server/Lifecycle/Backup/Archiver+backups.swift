@@ -18,6 +18,7 @@ extension Archiver {
             case prepared(BaseCopy, expires: Timestamp)
             case done
             case failed(String)
+            case interrupted
         }
 
         let id: String
@@ -82,7 +83,7 @@ extension Archiver {
         _ id: String, at stamp: Timestamp, among count: Int, _ gateway: ShardGateway
     ) async -> BackupAnswer {
         guard job?.id == id else {
-            return .failed("it got another leader, or began another backup")
+            return interrupted("it got another leader, or began another backup")
         }
         if case .prepared(let base, let expires)? = job?.phase {
             let record = BackupRecord(
@@ -99,7 +100,12 @@ extension Archiver {
         case .prepared: .stamp(gateway.clock.nextStamp())
         case .done: .done(count: job!.byteCount, conflicts: [])
         case .failed(let reason): .failed(reason)
+        case .interrupted: interrupted("\(ArchiveError.leaderChanged)")
         }
+    }
+
+    private func interrupted(_ reason: String) -> BackupAnswer {
+        node.version.supports(.backupInterruptions) ? .interrupted(reason) : .failed(reason)
     }
 
     private func work(
@@ -115,7 +121,8 @@ extension Archiver {
                     if let next = current, !next.hasEnded { return work(next, step) }
                     await loop.sleep(for: MerchantShard.pause)
                 }
-                phase = .failed("\(error)")
+                phase =
+                    error as? ArchiveError == .leaderChanged ? .interrupted : .failed("\(error)")
             }
             job?.phase = phase
         }

@@ -72,6 +72,8 @@ package enum BackupAnswer: Hashable, Sendable {
     case replayed(payments: Int, payouts: Int, through: Timestamp, held: [String])
     /// As `BookSource.description`.
     case accounts([String])
+    /// `failed` by a change of leader, so that another backup may succeed. From version 26 on.
+    case interrupted(String)
 }
 
 extension BackupAsk: ServiceAsk {
@@ -151,6 +153,7 @@ extension BackupAnswer: BinaryCodable {
         case .done(let count, let conflicts): writer.fields(2, count, conflicts)
         case .restoration(let restoration): writer.fields(3, restoration)
         case .failed(let reason): writer.fields(4, reason)
+        case .interrupted(let reason): writer.fields(32, reason)
         case .tookOver(let count, let conflicts, let dropped):
             writer.fields(5, count, conflicts, dropped)
         case .claims(let claims): writer.fields(6, claims)
@@ -169,6 +172,7 @@ extension BackupAnswer: BinaryCodable {
         case 2: self = .done(count: try reader.field(), conflicts: try reader.field())
         case 3: self = .restoration(try reader.field())
         case 4: self = .failed(try reader.field())
+        case 32: self = .interrupted(try reader.field())
         case 5:
             self = .tookOver(
                 count: try reader.field(), conflicts: try reader.field(),

@@ -28,6 +28,8 @@ package struct BackupRun: Sendable {
 
     package let id: String
     package var state = State.running
+    /// Whether a change of leader has failed it; nil in a version whose shards do not tell.
+    package var isInterrupted: Bool?
     /// The bytes of base copies so far, by shard.
     package var byteCounts: [Int: Int] = [:]
 }
@@ -108,6 +110,7 @@ package actor BackupCoordinator: LoopActor {
         if case .running? = backupRun?.state { return nil }
         let id = "\(CivilDay(now))-\(Base62.random(6, from: random).lowercased())"
         backupRun = BackupRun(id: id)
+        if cluster.version.supports(.backupInterruptions) { backupRun?.isInterrupted = false }
         // Leaders' clocks differ by less.
         let begun = now.advanced(byMilliseconds: -5000)
         _ = Task {
@@ -149,6 +152,9 @@ package actor BackupCoordinator: LoopActor {
                     backupRun?.byteCounts[shard] = Int(clamping: byteCount)
                 case .stamp(let stamp): stamps.append(stamp)
                 case .failed(let reason): throw ArchiveError(reason)
+                case .interrupted(let reason):
+                    backupRun?.isInterrupted = true
+                    throw ArchiveError("shard \(shard): \(reason)")
                 case .restoration, .tookOver, .claims, .replayed, .accounts:
                     throw ArchiveError("shard \(shard) answered another question")
                 }
