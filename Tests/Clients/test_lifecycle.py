@@ -247,6 +247,13 @@ def test_a_removed_node_stays_down_and_gets_no_key(cluster: OperatedCluster) -> 
     done = run("vault", "enroll", "--config", cluster.file(name))
     assert done.returncode != 0 and done.stderr.count("eu-4 was removed") == 3
 
+    shutil.rmtree(cluster.shop / name)
+    join = ["cluster", "join", cluster.shop, "--node", "eu-4@eu=127.0.0.1:1"]
+    for asked in ([], cluster.asked("eu-1")[:2]):
+        done = run(*join, *asked)
+        assert done.returncode == 64 and "eu-4 was removed" in done.stderr
+    must(*join, "--reuse-name")
+
 
 # Joining
 

@@ -159,6 +159,8 @@ package struct ClusterPage: Codable, Sendable {
     package let flags: [Flag]
     /// Left out by releases before version 8.
     package let revokedOperators: [String]?
+    /// The names that get no key any more. Left out by releases before 0.5.0.
+    package let removedNodes: [String]?
     /// Whether every group has its intended members, all of them up; and the same in words.
     package let whole: Bool?
     package let health: String?
@@ -199,6 +201,8 @@ package struct ClusterPage: Codable, Sendable {
         splits = topology.splits.map(SplitEntry.init)
         topologyEpoch = topology.epoch
         revokedOperators = topology.revoked.operators
+        let names = topology.revoked.nodes + topology.departed.map(\.name) + known.all.map(\.name)
+        removedNodes = Set(names).filter(topology.hasRemoved).sorted()
         topologyLeader = status.meta.leader.flatMap { known[$0]?.name }
         members = known.all.map { member in
             let link: Member.Connection =

@@ -1,3 +1,4 @@
+import Admin
 import ArgumentParser
 import Cluster
 import CommandKit
@@ -26,6 +27,9 @@ struct ClusterJoinCommand: ParsableCommand {
             The new file lists all nodes of the folder, so that the node can join through any of \
             them. The command also adds the new node to the other nodes' files in the folder. A \
             node needs that entry only to join again after losing its disk.
+
+            The command refuses the name of a removed node, which `sunny vault enroll` gives no \
+            key. It asks the running cluster for that, and warns if no node answers.
             """)
 
     @Argument(help: "The folder that `sunny cluster init` made.", completion: .directory)
@@ -49,6 +53,12 @@ struct ClusterJoinCommand: ParsableCommand {
     @Option(help: "The admin port. [default: the next one on the same host]")
     var adminPort: UInt16?
 
+    @Option(help: "The admin address to ask for removed names. [default: $SUNNY_ADMIN]")
+    var admin: String?
+
+    @Flag(help: "Accept a removed node's name, for a node that needs no enrollment.")
+    var reuseName = false
+
     @OptionGroup var output: OutputOption
 
     private struct Report: Encodable {
@@ -64,7 +74,7 @@ struct ClusterJoinCommand: ParsableCommand {
         let copied: [String]
         /// The files of other nodes that list the node now.
         let updated: [String]
-        /// Of files that could not be changed.
+        /// Of files that could not be changed, and of a name that could not be checked.
         let warning: String?
     }
 
@@ -90,6 +100,7 @@ struct ClusterJoinCommand: ParsableCommand {
         }
         let (model, files) = (first.file, others.map(\.file))
         try refuseAddress(files)
+        let doubt = reuseName ? nil : try refuseRemovedName(files)
         // An earlier owner of the address without a folder is gone.
         let known = NodeFile.nodes(of: files, besides: node.name)
             .filter { $0.address != node.address }
@@ -118,7 +129,8 @@ struct ClusterJoinCommand: ParsableCommand {
             in: others.filter {
                 $0.file.plan.nodes.contains { $0.profile.jurisdiction == law }
             })
-        let warning = warning(kept)
+        let warnings = [doubt, self.warning(kept)].compactMap { $0 }
+        let warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
         output.tell(
             Report(
                 node: node.name, folder: own, config: own + "/node.yaml",
@@ -166,6 +178,27 @@ struct ClusterJoinCommand: ParsableCommand {
 
           sunny cluster split 0 --jurisdiction \(law)
         """
+    }
+
+    /// Returns a warning if the cluster does not tell. Without a given address, the nodes' own are
+    /// asked, and only about a name that their files still list.
+    private func refuseRemovedName(_ files: [NodeFile]) throws -> String? {
+        let given = admin ?? environmentValue("SUNNY_ADMIN")
+        let isListed = files.contains { $0.plan.nodes.contains { $0.profile.name == node.name } }
+        guard isListed || given != nil else { return nil }
+        let own = Set(files.map(\.adminAddress).filter { $0.port > 0 }.map { "\($0)" }).sorted()
+        let asked = try AdminOption.parse(["--admin", given ?? own.joined(separator: ",")])
+        guard let page = try? asked.page(), page.cluster == files[0].clusterName,
+            let removed = page.removedNodes
+        else {
+            return "the cluster did not tell whether \(node.name) was removed; "
+                + "if so, sunny vault enroll refuses that name"
+        }
+        guard removed.contains(node.name) else { return nil }
+        throw CommandFailure(
+            .usage, "\(node.name) was removed from the cluster, and gets no key under this name",
+            at: folder,
+            remedy: "name the node differently, or add --reuse-name if it has the vault's key")
     }
 
     /// Two nodes at one address could not both listen, and one would be taken for the other.
