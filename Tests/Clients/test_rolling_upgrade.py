@@ -61,11 +61,15 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
     try:
         load.await_answers(100)
         before = must("cluster", "version")["version"]
+        must("cluster", "flags", "set", "rebalancing", "off")
         done = must(*upgrade(restart(binary(), "new")), "--max-slowdown", 250)
         assert done == {"state": "held", "version": before}
         assert "held until" in refused(0, "cluster", "version")
         newest = must("cluster", "upgrade", "--confirm")["version"]
         eventually(lambda: must("cluster", "version")["version"] == newest)
+        # The first version has no audit log, which keeps the operator's setting.
+        kept = {"rebalancing": False} if before > 1 else {}
+        eventually(lambda: {flag["name"]: flag["is_on"] for flag in set_flags()} == kept)
         load.await_answers(20)
     finally:
         load.stop()

@@ -122,6 +122,19 @@ func flags() {
     #expect(driven.topology.setting(of: .rebalancing) == nil)
 }
 
+@Test("An upgrade's hold is apart from the operators' switches")
+func upgradeHold() {
+    var driven = Driven("a@a b@b c@c")
+    driven.perform(.raise(.twentySixth))
+    for held in FlagSetting.ofUpgrade { driven.perform(.set(held.flag, held.isOn)) }
+    #expect(!driven.topology.holdsVersion)
+    driven.perform(.set(.stateChecksums, false))
+    driven.perform(.set(.upgradeHold, true))
+    #expect(driven.topology.holdsVersion && driven.topology.isOn(.stateChecksums))
+    driven.perform(.set(.upgradeHold, nil))
+    #expect(!driven.topology.isOn(.stateChecksums) && !driven.topology.isOn(.rebalancing))
+}
+
 @Test("The last node never leaves")
 func lastNode() {
     var driven = Driven("one@eu", replicaCount: 3)

@@ -21,6 +21,8 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
     case requirePacks = 7
     /// Whether merchants' cards may leave in files.
     case cardExport = 8
+    /// Whether an upgrade waits for its confirmation.
+    case upgradeHold = 12
 
     /// As operators write it.
     public var name: String {
@@ -33,6 +35,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .splitting: "splitting"
         case .requirePacks: "require_packs"
         case .cardExport: "card_export"
+        case .upgradeHold: "upgrade_hold"
         }
     }
 
@@ -55,11 +58,15 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
             "A node that starts waits for rule packs and sanctions lists. The first one sets it."
         case .cardExport:
             "sunny cards export may write a merchant's cards to a file, once that is approved."
+        case .upgradeHold:
+            "sunny cluster upgrade holds the version, without rebalancing and with checksums."
         }
     }
 
     /// The default.
-    public var defaultValue: Bool { self != .chaos && self != .requirePacks && self != .cardExport }
+    public var defaultValue: Bool {
+        ![.chaos, .requirePacks, .cardExport, .upgradeHold].contains(self)
+    }
 
     /// The first version whose nodes can read it.
     public var firstVersion: ClusterVersion {
@@ -70,6 +77,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .splitting: ClusterFeature.splits.version
         case .requirePacks: ClusterFeature.rulePacks.version
         case .cardExport: ClusterFeature.moving.version
+        case .upgradeHold: ClusterFeature.upgradeMarks.version
         }
     }
 
@@ -84,6 +92,12 @@ public struct FlagSetting: Hashable, Sendable {
     public let flag: ClusterFlag
     public let isOn: Bool
 
+    /// The values during an upgrade, which suit mixed releases.
+    public static let ofUpgrade = [
+        FlagSetting(flag: .stateChecksums, isOn: true),
+        FlagSetting(flag: .rebalancing, isOn: false),
+    ]
+
     public init(flag: ClusterFlag, isOn: Bool) {
         self.flag = flag
         self.isOn = isOn
@@ -92,12 +106,18 @@ public struct FlagSetting: Hashable, Sendable {
 
 extension Topology {
     /// Whether a switch is on.
-    public func isOn(_ flag: ClusterFlag) -> Bool { setting(of: flag) ?? flag.defaultValue }
+    public func isOn(_ flag: ClusterFlag) -> Bool {
+        if let held = FlagSetting.ofUpgrade.first(where: { $0.flag == flag }), isUpgrading {
+            return held.isOn
+        }
+        return setting(of: flag) ?? flag.defaultValue
+    }
 
-    /// Whether an upgrade waits for its confirmation, which holds the cluster's version. The mark
-    /// is a pair of settings that every release can store, and that suit mixed releases.
+    /// Whether an upgrade waits for its confirmation, which holds the cluster's version. Before
+    /// version 26 the mark is a pair of settings that every release can store.
     public var isUpgrading: Bool {
-        setting(of: .rebalancing) == false && setting(of: .stateChecksums) == true
+        version.supports(.upgradeMarks)
+            ? setting(of: .upgradeHold) == true : FlagSetting.ofUpgrade.allSatisfy(flags.contains)
     }
 
     /// The value that was set; nil for the default.

@@ -226,12 +226,6 @@ extension ClusterPage {
         shards.map { max(0, $0.replicas.count - 1) / 2 }.min()
     }
 
-    package var isUpgrading: Bool {
-        flags.count {
-            $0.isSet && ["rebalancing": false, "state_checksums": true][$0.name] == $0.isOn
-        } == 2
-    }
-
     /// The node of that name.
     package func member(_ name: String) throws(CommandFailure) -> Member {
         if let member = members.first(where: { $0.name == name }) { return member }

@@ -60,7 +60,7 @@ struct ClusterUpgradeCommand: ParsableCommand {
                 .version, VersionInput(),
                 remedy: "upgrade all nodes first, or roll back with --abort"
             )
-            try node.setUpgradeHold(false)
+            try node.setUpgradeHold(false, since: page)
             return try tell("confirmed", "the upgrade is confirmed")
         }
         guard let install else {

@@ -32,11 +32,12 @@ struct ClusterVersionCommand: ParsableCommand {
 
     func run() throws {
         if raise {
+            let before = try node.page()
             try node.change(
                 .version, VersionInput(),
                 remedy: "sunny cluster version lists what the nodes support")
             // A raised version ends the way back.
-            if try node.page().isUpgrading { try node.setUpgradeHold(false) }
+            if before.isUpgrading { try node.setUpgradeHold(false, since: before) }
         }
         let page = try node.page()
         let supported = page.members.reduce(into: [:]) { $0[$1.name] = $1.versions }

@@ -153,14 +153,3 @@ struct RollingUpgrade {
         return nil
     }
 }
-
-extension AdminOption {
-    /// See `Topology.isUpgrading`.
-    func setUpgradeHold(_ isHeld: Bool) throws {
-        for (flag, value) in [("rebalancing", "off"), ("state_checksums", "on")] {
-            try change(
-                .flag, SwitchInput(name: flag, value: isHeld ? value : nil),
-                remedy: "does a majority of the nodes run?")
-        }
-    }
-}

@@ -44,7 +44,7 @@ struct OlderRelease {
     }
 
     private func hold(_ isHeld: Bool) throws {
-        try node.setUpgradeHold(isHeld)
+        try node.setUpgradeHold(isHeld, since: cluster)
         try awaitPage { $0.isUpgrading == isHeld }
     }
 
