@@ -26,6 +26,8 @@ package enum JSON {
     ) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.keyEncodingStrategy = .convertToSnakeCase
+        encoder.nonConformingFloatEncodingStrategy = .convertToString(
+            positiveInfinity: "Infinity", negativeInfinity: "-Infinity", nan: "NaN")
         encoder.outputFormatting = formatting.union([.sortedKeys, .withoutEscapingSlashes])
         do {
             return Array(try encoder.encode(value))

@@ -48,7 +48,7 @@ package struct SealedStore: Sendable {
         let (path, keyVersion) = ("\(cluster)/\(name)", sealer.sealingVersion)
         let (salt, number) = (random.next(), random.next())
         guard let key = sealer.key(for: .archive(salt: salt), version: keyVersion) else {
-            preconditionFailure("the sealing key \(keyVersion) is missing")
+            throw ArchiveError("the sealing key \(keyVersion) is missing")
         }
         var header = ByteWriter()
         header.writeRaw(Self.magic)

@@ -34,7 +34,7 @@ package actor Guest {
             id: 1, group: group, budget: AskBudget.forAnswer(within: Self.answerTimeout),
             payload: payload)
         guard let frame = try? PeerMessage.ask(ask).frame() else {
-            preconditionFailure("a guest's ask of \(payload.count) bytes fits no frame")
+            return .failure(Unanswered(reason: "a request of \(payload.count) bytes is too large"))
         }
         let stream: any ByteStream
         switch await connect(to: node.address) {

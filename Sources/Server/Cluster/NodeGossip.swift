@@ -46,8 +46,10 @@ actor NodeGossip: LoopActor {
     private static func profile(
         of member: ClusterMember, version: UInt64, load: UInt8
     ) -> Profile {
-        Profile(
-            version: version, name: member.name, address: "\(member.address)",
+        // Peers are dialled by the topology's address, which may be longer than gossip carries.
+        let address = "\(member.address)".prefix(Profile.addressByteCountMax)
+        return Profile(
+            version: version, name: member.name, address: String(address),
             metadata: metadata(of: member, load: load))
     }
 

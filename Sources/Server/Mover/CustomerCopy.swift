@@ -21,8 +21,8 @@ struct CustomerCopy: Sendable {
 
     /// The members that a list of customers has to expand.
     static let expansions = ["subscriptions", "tax_ids", "invoice_credit_balance"]
-    /// Far below the size of a frame between nodes.
-    private static let entryByteCountMax = 1 << 20
+    /// Leaves room in an entry of 1 MiB for the customer itself.
+    private static let entryByteCountMax = 896 << 10
 
     init(_ source: Source, catalog: CatalogCopy? = nil) {
         (self.source, self.catalog) = (source, catalog ?? CatalogCopy(source))

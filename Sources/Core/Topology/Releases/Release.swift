@@ -157,7 +157,7 @@ extension Release: BinaryField {
             let terms: CanaryTerms = try reader.field()
             let members: [MemberID] = try reader.field()
             guard members.count == terms.shards.count else { throw invalid }
-            let leaders = Dictionary(uniqueKeysWithValues: zip(terms.shards, members))
+            let leaders = Dictionary(zip(terms.shards, members)) { first, _ in first }
             stage = .canary(Canary(id: id, leaders: leaders, terms: terms))
         case 2: stage = .green
         default: throw invalid
