@@ -94,6 +94,26 @@ groups:
             A blue-green release is under way. Run `sunny release status`. See
             docs/reference/cluster/upgrades.md.
           runbook: docs/reference/alerts.md#sunnyreleasestuck
+      - alert: SunnyWorkSetAside
+        expr: sunny_work_set_aside > 0 or increase(sunny_work_defects_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A bug has stopped some work, as {{ $labels.instance }} reports."
+          description: >-
+            A timer, job, request or replica has crashed a node, or its entry is too large for the
+            log. Run `sunny work list`, and look for `work failed` in the log. See
+            docs/reference/cluster/traps.md.
+          runbook: docs/reference/alerts.md#sunnyworksetaside
+      - alert: SunnyTimersPaused
+        expr: sunny_timer_pauses > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Timers have been paused at {{ $labels.instance }} for an hour."
+          description: >-
+            Renewals and scheduled payouts wait. Run `sunny work resume`, or restart the node
+            without `--pause-timers`. See docs/reference/cluster/traps.md.
+          runbook: docs/reference/alerts.md#sunnytimerspaused
       - alert: SunnyEdgeDisconnected
         expr: sunny_edge_members{state="connected"} == 0
         for: 1m

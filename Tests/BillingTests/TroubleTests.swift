@@ -149,6 +149,32 @@ struct TroubleTests {
         #expect(world.last.encoded.count * 6 < BillingBounds.decisionByteCountMax)
     }
 
+    @Test("the end of a subscription fits an entry, apart from the invoices that it only stops")
+    func manyOpenInvoices() throws {
+        let id = try world.subscribe(world.price(1000))
+        world.issuer = .declines
+        try world.advance(days: 32)
+        var (subscription, open) = (world[id], world.last)
+        open.description = String(repeating: "x", count: 25_000)
+        for _ in 0..<60 {
+            let stem = world.stem()
+            let copy = try Invoice(
+                encoded: Array(open.encoded.replacing(open.id.stem.encoded, with: stem.encoded)))
+            world.insert(.invoice(copy))
+            subscription.invoices.append(copy.id)
+        }
+        world.insert(.subscription(subscription))
+        let before = world.rows
+        let decision = try world.give(.command(.cancelSubscription(id, SubscriptionEnd())))
+        var together: [RecordKind] = []
+        for case .store(let record, _) in decision.facts
+        where !BillingEngine.onlyStops(record, after: record.id.flatMap { before[$0] }) {
+            together.append(record.kind)
+        }
+        #expect(together == [.customer, .subscription])
+        #expect(world.invoices.count == 62 && !world.invoices.contains { $0.autoAdvance })
+    }
+
     @Test("a renewal beyond the largest charge leaves the rest in the balance")
     func largeTotal() throws {
         try world.subscribe(world.price(1000))

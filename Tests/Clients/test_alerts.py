@@ -37,6 +37,8 @@ SERIES_ALERTS = {
     "MoveStuck": ("sunny_groups_moving", "0+0", "1+0"),
     "SplitStuck": ("sunny_cluster_splits", "0+0", "1+0"),
     "ReleaseStuck": ("sunny_release_under_way", "0+0", "1+0"),
+    "WorkSetAside": ("sunny_work_set_aside", "0+0", "1+0"),
+    "TimersPaused": ("sunny_timer_pauses", "0+0", "1+0"),
     "EdgeDisconnected": ('sunny_edge_members{state="connected"}', "1+0", "0+0"),
     "EdgeFailing": ('sunny_edge_answers_total{outcome="disconnected"}', "1+0", "0+1"),
     "RequestsShed": ('sunny_requests_shed_total{mode="live"}', "1+0", "0+1"),

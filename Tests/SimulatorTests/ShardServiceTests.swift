@@ -2,6 +2,7 @@ import Environment
 import Gateway
 import Primitives
 import Simulator
+import StateStore
 import Testing
 
 /// The calls that the services "a" and "b" of each gateway have got.
@@ -34,7 +35,38 @@ private actor RecordedService: ShardService {
     func flush() { note("flush") }
 }
 
+/// Its chore is an entry that no log takes.
+private actor OversizedService: ShardService {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    private let shard: ShardGateway
+    private let recorder: CallRecorder
+
+    init(_ shard: ShardGateway, _ recorder: CallRecorder) {
+        (self.shard, self.recorder, loop) = (shard, recorder, shard.loop)
+    }
+
+    func doChores() async {
+        let bytes = [UInt8](repeating: 1, count: 1 << 20)
+        let row = OpaqueRow(kind: .models, id: "large", created: 0, bytes: bytes)
+        let isCommitted = await shard.proposeCertainly([.opaque([row])])
+        recorder.calls.append(["\(shard.group)", "\(isCommitted)"])
+    }
+}
+
 @Suite struct ShardServiceTests {
+    @Test("a chore whose entry is too large is set aside at all nodes, and billing goes on")
+    func oversizedEntry() throws {
+        let recorder = CallRecorder()
+        let verdict = try BillingScenario.run(seed: 1, stepCount: 4) {
+            [OversizedService($0, recorder)]
+        }
+        #expect(verdict.violations == [])
+        #expect(Set(recorder.calls.map { $0[1] }) == ["false"])
+        // Once under all leaders of a shard, and once more in the restored cluster.
+        #expect(Dictionary(grouping: recorder.calls) { $0[0] }.values.allSatisfy { $0.count <= 2 })
+    }
+
     @Test("services begin and open in the list's order, and end in reverse")
     func order() throws {
         let recorder = CallRecorder()

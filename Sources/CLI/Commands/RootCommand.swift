@@ -50,7 +50,7 @@ extension RootCommand {
                 "Cluster",
                 [
                     SetupCommand.self, ClusterCommand.self, node, config, doctor, console,
-                    TopCommand.self,
+                    TopCommand.self, WorkCommand.self,
                     LogsCommand.self, BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
                     EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
                     BatchCommand.debug, VersionCommand.self,

@@ -40,6 +40,13 @@ package struct NodeCommand: ParsableCommand {
             """)
     var removedExitCode = UInt8(ProcessHalt.exitStatus)
 
+    @Flag(
+        help: """
+            Run no renewals, scheduled payouts or other timers of merchants in the shards that \
+            this node leads. Reversals, advices and recovery go on.
+            """)
+    var pauseTimers = false
+
     @OptionGroup var supervision: SupervisionOptions
 
     package init() {}
@@ -61,6 +68,11 @@ package struct NodeCommand: ParsableCommand {
         let node = try NodeProcess(
             file, signals: signals, halt: ProcessHalt(finalStatus: Int32(removedExitCode)),
             logger: logger)
+        TrapReporter.install(for: node)
+        if pauseTimers {
+            logger.warning("timers paused", metadata: ["remedy": "restart without --pause-timers"])
+            node.node.aside.pauseAllTimers()
+        }
         serve(try NodeService(node, supervision: supervision, logger: logger), signals, logger)
     }
 

@@ -74,6 +74,8 @@ final class NoticeLog: Sendable {
             tell(notice)
         case .reputation(let notice):
             tell(notice)
+        case .work(let notice):
+            TrapReporter.log(notice, to: logger)
         case .canaryRolledBack(let reason):
             logger.error("canary rolled back", metadata: ["reason": "\(reason)"])
         case .backupEnded(let id, nil):

@@ -173,6 +173,7 @@ struct ConsoleSite: Sendable {
         case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore"))
         case ("GET", "/api/release"): return .json(bytes: try adminPage("release"))
         case ("GET", "/api/edges"): return .json(bytes: try adminPage("edges"))
+        case ("GET", "/api/work"): return .json(bytes: try adminPage("work"))
         case ("GET", "/api/chart"): return .json(bytes: try chart(request.parameters))
         case ("GET", "/api/log"):
             let before = request.parameters["before"].flatMap { UInt64($0) }

@@ -46,6 +46,19 @@ public enum BillingEngine {
         return nil
     }
 
+    /// Whether a version of an invoice only ends its automatic collection, as its merchant may at
+    /// any time. A subscription's end brings up to 500 of them, so they may be committed ahead of
+    /// their decision, in entries of their own.
+    public static func onlyStops(_ record: MerchantRecord, after stored: MerchantRecord?) -> Bool {
+        guard case .invoice(var new) = record, case .invoice(let old)? = stored,
+            old.autoAdvance, !new.autoAdvance, new.isRunning == old.isRunning,
+            new.isRunning || new.collection == .none
+        else { return false }
+        (new.autoAdvance, new.collection, new.interrupted) = (true, old.collection, old.interrupted)
+        (new.due, new.version) = (old.due, old.version)
+        return new == old
+    }
+
     private static func apply(_ input: BillingInput, to work: BillingWork) throws(BillingStop) {
         let (collecting, restored) = (Collecting(work: work), RestoredInvoice(work: work))
         switch input {
@@ -130,15 +143,22 @@ public enum BillingEngine {
         }
     }
 
-    /// Keeps a decision within one entry. Only records near all their bounds at once exceed it: a
-    /// command is then refused, and any other step loses its last events before it gets stuck.
+    /// Keeps a decision within one entry, apart from the invoices that it only stops. Only records
+    /// near all their bounds at once exceed it: a command is then refused, and any other step loses
+    /// its last events before it gets stuck.
     private static func decision(
         of work: BillingWork, on input: BillingInput
     ) throws(BillingStop) -> BillingDecision {
         var decision = try work.decision()
         if case .move = input { decision.facts = MovedCustomer(work: work).told(decision.facts) }
-        var excess = decision.facts.reduce(-BillingBounds.decisionByteCountMax) {
-            $0 + $1.byteCount
+        var excess = -BillingBounds.decisionByteCountMax
+        for fact in decision.facts {
+            if case .store(let record, nil) = fact,
+                onlyStops(record, after: record.id.flatMap { work.stored[$0] })
+            {
+                continue
+            }
+            excess += fact.byteCount
         }
         if excess > 0, case .command = input {
             throw .invalid(

@@ -116,6 +116,19 @@ extension ClusterNode {
         }
     }
 
+    /// Sends an ask to all connected peers at once, and awaits no answer: the process is about to
+    /// end. Loop only.
+    package nonisolated func tellLastWords(_ payload: [UInt8], about group: GroupID) {
+        onLoop { node in
+            for peer in node.currentMembers.peers {
+                let ask = PeerAsk(
+                    id: node.asks.nextID(), group: group, budget: .seconds(1), payload: payload)
+                guard node.connections?.post(.ask(ask), to: peer.id) == true else { continue }
+                node.connections?.onLoop { $0.flush(to: peer.id) }
+            }
+        }
+    }
+
     // MARK: Answering
 
     func serve(_ ask: PeerAsk, from member: MemberID) async {

@@ -89,6 +89,14 @@ actor PeerConnection: LoopActor, ByteStreamHandler, EdgeLine {
         if !hasEnded, !gathered.isEmpty, channel.send(gathered) { writeOutgoing() }
     }
 
+    /// Sends the frames of this turn before it ends.
+    nonisolated func flush() {
+        onLoop { connection in
+            connection.sendGathered()
+            connection.stream.sendNow()
+        }
+    }
+
     /// Tells the peer that nothing follows, and closes.
     nonisolated func close() {
         onLoop { connection in

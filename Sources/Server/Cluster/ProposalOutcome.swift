@@ -20,4 +20,6 @@ public enum ProposalRefusal: Hashable, Sendable {
     case overloaded
     /// The disk is full.
     case noRoom
+    /// No leader would take it.
+    case tooLarge
 }

@@ -1,5 +1,5 @@
 import Environment
-import Primitives
+package import Primitives
 import Raft
 import StateStore
 
@@ -41,6 +41,9 @@ extension ShardHost {
             }
         }
     }
+
+    /// While entries are being decoded or applied, the index of the last one that was begun.
+    package var applyingIndex: LogIndex? { isApplying ? appliedIndex : nil }
 
     func applyCommitted() {
         guard !isApplying, !isFetching, !snapshots.isInstalling else { return }

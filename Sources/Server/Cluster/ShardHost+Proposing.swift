@@ -127,15 +127,14 @@ extension ShardHost {
             switch error {
             case .notServing, .isTransferring: refuse(run, .notServing)
             case .staleTerm: refuse(run, .staleTerm)
-            case .tooMuchUncommitted:
-                guard run.count > 1 else { return refuse(run, .overloaded) }
-                // There may be room for some of them.
+            case .tooMuchUncommitted, .payloadSize:
+                guard run.count > 1 else {
+                    return refuse(run, error == .payloadSize ? .tooLarge : .overloaded)
+                }
+                // Some of them may be accepted.
                 let middle = run.startIndex + run.count / 2
                 propose(run[..<middle], expectedTerm: expectedTerm)
                 propose(run[middle...], expectedTerm: expectedTerm)
-            case .payloadSize:
-                let sizes = run.map(\.payload.count)
-                preconditionFailure("\(group): an entry among those of \(sizes) bytes")
             }
         }
     }

@@ -16,6 +16,7 @@ extension ShardHost {
     /// Returns once memory has everything that was committed anywhere before the call; false when
     /// that could not be confirmed.
     public func readBarrier() async -> Bool {
+        guard !isClosed else { return false }
         lastReadID += 1
         let id = lastReadID
         return await loop.suspend { resumption in

@@ -101,6 +101,8 @@ public actor ShardHost: LoopActor {
     /// A learner's latest acknowledgement, while it has too much to apply.
     var heldAcknowledgement: Message?
     var isStopped = false
+    /// The replica has trapped this node, and has not been started: it neither votes nor applies.
+    package var isClosed = false
     /// The stored state is damaged, and is being replaced.
     var isRepairing = false
     /// The leader sends a snapshot, which replaces the state anyway.
@@ -297,7 +299,7 @@ public actor ShardHost: LoopActor {
     // MARK: Directives
 
     func perform() {
-        guard !isPerforming else { return }
+        guard !isPerforming, !isClosed else { return }
         isPerforming = true
         defer { isPerforming = false }
         while !directives.isEmpty {

@@ -63,7 +63,7 @@ package actor DeliveryService: DeliveryRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await loadEndpoints() }
+        _ = Task { await shard.run(job: "webhooks") { await loadEndpoints() } }
     }
 
     private func loadEndpoints() async {
@@ -207,6 +207,10 @@ package actor DeliveryService: DeliveryRole {
         for id in outboxesByOwner[owner] ?? [] { advance(id) }
     }
 
+    package func hasRoomToResend(to id: EndpointID) -> Bool {
+        outboxes[id]?.progress.hasRoomToResend ?? true
+    }
+
     package func resend(_ number: UInt64, to id: EndpointID) async -> Bool {
         let now = now(of: id)
         guard outboxes[id] != nil else { return false }
@@ -263,7 +267,7 @@ package actor DeliveryService: DeliveryRole {
     private func advance(_ id: EndpointID) {
         guard let outbox = outboxes[id], !outbox.isWorkDue, !shard.hasEnded else { return }
         outbox.isWorkDue = true
-        _ = Task { await self.work(on: id) }
+        _ = Task { await shard.run(.job("webhooks to", id)) { await self.work(on: id) } }
     }
 
     private func work(on id: EndpointID) async {
@@ -281,7 +285,9 @@ package actor DeliveryService: DeliveryRole {
             }
             guard outbox.inFlight.count < Self.inFlightCountMax else { return }
             outboxes[id]!.inFlight.insert(one.number)
-            _ = Task { await self.deliver(one, to: id) }
+            _ = Task {
+                await shard.run(.webhook(one.number, to: id)) { await self.deliver(one, to: id) }
+            }
         }
         guard let next else { return }
         outbox.timer?.cancel()
@@ -538,10 +544,17 @@ package actor DeliveryService: DeliveryRole {
 
     package func flush() async {
         isCommitDue = false
-        let changed = outboxes.values.filter(\.isChanged).map(\.progress)
-            .sorted { $0.endpoint < $1.endpoint }
-        guard !changed.isEmpty, !shard.hasEnded else { return }
-        for progress in changed { outboxes[progress.endpoint]?.isChanged = false }
-        _ = await shard.proposeCertainly([.delivered(changed)])
+        var rest = outboxes.filter { $0.value.isChanged }.keys.sorted()[...]
+        while !rest.isEmpty, !shard.hasEnded {
+            // Read for each entry, as another flush may have committed newer progress meanwhile.
+            var (part, byteCount) = ([DeliveryProgress](), 0)
+            while byteCount < EntryParts.byteCountMax, let id = rest.popFirst() {
+                guard let outbox = outboxes[id], outbox.isChanged else { continue }
+                outbox.isChanged = false
+                part.append(outbox.progress)
+                byteCount += outbox.progress.encoded.count
+            }
+            if !part.isEmpty { _ = await shard.proposeCertainly([.delivered(part)]) }
+        }
     }
 }

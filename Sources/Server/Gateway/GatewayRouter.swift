@@ -23,6 +23,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     }
 
     public nonisolated let admission: AdmissionGate?
+    public nonisolated var workGuard: WorkGuard? { shards.work }
     public nonisolated let atlas: (any AddressAtlas)?
     public nonisolated let isOn: @Sendable (FeatureFlag, MerchantID) -> Bool
     package nonisolated let node: ClusterNode
@@ -120,6 +121,11 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     }
 
     private func start(_ shard: MerchantShard) async { await shard.start() }
+
+    /// Starts the replicas and the work that are not set aside any more.
+    package func asideListChanged() async {
+        for shard in shards { await shard.asideListChanged() }
+    }
 
     /// The count of changes so far, and the shards with one since then; nil where any may have.
     package func changes(since count: Int) -> (count: Int, shards: [Int]?) {

@@ -33,6 +33,10 @@ struct BillingTimer {
         else { return .none }
         let now = shard.clock.now(isLive: record.isLive)
         guard until != nil || record.header.due.map({ $0 <= now }) == true else { return .none }
+        guard !isPaused(record),
+            let mark = shard.work.beginUnlessHeld(.timer(id.kind, id.stem, record.owner))
+        else { return .blocked }
+        defer { mark.end() }
         if let pause = await pause(before: record, at: now) {
             if until == nil { await postpone(record, to: now.advanced(byMilliseconds: pause)) }
             return .none
@@ -54,6 +58,12 @@ struct BillingTimer {
         else { return if case .attempt = directive { .blocked } else { .none } }
         let subscription = invoice.subscription.map { RecordID(.subscription, $0.stem) }
         return .done(next: [id] + (subscription.map { [$0] } ?? []))
+    }
+
+    /// An operator's pause spares an attempt that a caller waits for, and the end of a begun one.
+    private func isPaused(_ record: MerchantRecord) -> Bool {
+        guard shard.work.pauses(record.merchant) else { return false }
+        return record.kind == .subscription || BillingEngine.nextStep(of: record) != nil
     }
 
     /// The milliseconds for which the record's step has to wait; nil if it may be done now.

@@ -40,7 +40,7 @@ package actor InvoicingService: BillingRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await countHeld() }
+        _ = Task { await shard.run(job: "count of held invoices") { await countHeld() } }
     }
 
     package func pause() { isPaused = true }
@@ -96,6 +96,11 @@ package actor InvoicingService: BillingRole {
         }
     }
 
+    package func standsAlone(_ fact: ShardEvent) async -> Bool {
+        guard case .recordChanged(let record, nil) = fact, let id = record.id else { return false }
+        return BillingEngine.onlyStops(record, after: await shard.replica.record(id))
+    }
+
     private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {
         guard let customer = await shard.replica.customer(id), customer.header.owner == owner,
             let details = customer.details
@@ -109,6 +114,9 @@ package actor InvoicingService: BillingRole {
 
     package func perform(due id: RecordID) async {
         guard id.kind == .testClock else { return await runChain(from: id) }
+        // Clocks are also started by commits, past the scheduler.
+        guard let mark = shard.work.beginUnlessHeld(.timer(id.kind, id.stem, nil)) else { return }
+        defer { mark.end() }
         guard busy.insert(id).inserted else { return }
         defer { busy.remove(id) }
         await ClockRunner(shard: shard, id: TestClockID(stem: id.stem)) { id, time in

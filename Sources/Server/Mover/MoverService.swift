@@ -43,7 +43,7 @@ package actor MoverService: MoverRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await copyAfterRestore() }
+        _ = Task { await shard.run(job: "moves after a restore") { await copyAfterRestore() } }
     }
 
     func source(of move: Move) -> Source {
@@ -121,7 +121,9 @@ package actor MoverService: MoverRole {
     private func wake(_ owner: MerchantMode) {
         guard isOpen, drivers.updateValue(true, forKey: owner) == nil else { return }
         _ = Task {
-            while drivers.updateValue(false, forKey: owner) == true { await drive(owner) }
+            while drivers.updateValue(false, forKey: owner) == true {
+                await shard.run(.job("move of", owner.merchant)) { await drive(owner) }
+            }
             drivers[owner] = nil
         }
     }

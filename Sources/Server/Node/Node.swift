@@ -51,6 +51,7 @@ public actor Node: LoopActor {
     nonisolated let packs: PackCopy
     package nonisolated let flags: NodeFlags
     let notices: NoticeDesk
+    package nonisolated let aside: AsideKeeper
     package nonisolated let edges: EdgeDesk
     package nonisolated let cardFiles: CardFileDesk
     let webLinks: [String: WebLink]
@@ -142,6 +143,7 @@ public actor Node: LoopActor {
         backups = BackupCoordinator(
             configuration.backup, cluster, router, hosts, keeper, in: environment)
         linkChecker = LinkChecker(loop: loop)
+        aside = AsideKeeper(router, folder: configuration.dataDirectory, in: environment)
         transfers = LeadershipTransfer(cluster, hosts: hosts)
         (fileAccounts, usualFees) = (FileAccount.all(in: configuration), configuration.gateway.fees)
         linkShards = LinkShards(parts: parts, writer: writer, directory: router.links)
@@ -242,7 +244,8 @@ public actor Node: LoopActor {
         await writer.start()
         await cluster.set(linkShardHosting: linkShards)
         let canaryMonitor = CanaryMonitor(self)
-        await cluster.observeTopology { [edges, hosts, router, guide] topology in
+        await cluster.observeTopology { [aside, edges, hosts, router, guide] topology in
+            aside.onLoop { $0.spread() }
             guide.adopt(topology)
             canaryMonitor.onLoop { $0.adopt(topology) }
             hosts.adopt(topology, router)
@@ -257,6 +260,7 @@ public actor Node: LoopActor {
                 onNotice(.handedOver(group, to: target, lacking: lacking))
             }
         }
+        await aside.start()
         await startVault()
         await keeper.start()
         await transfers.start()
@@ -291,6 +295,7 @@ public actor Node: LoopActor {
     /// Signs off, writes everything back and syncs. Not needed for safety, only for a quick start.
     public func stop() async {
         isStopping = true
+        await aside.stop()
         await backups.stop()
         await startGate.stop()
         await edges.stop()

@@ -23,6 +23,7 @@ public enum NodeNotice: Sendable {
     case reputation(ReputationNotice)
     case backupEnded(id: String, failure: String?)
     case canaryRolledBack(reason: String)
+    case work(WorkNotice)
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
     case snapshot(GroupID, SnapshotNotice)

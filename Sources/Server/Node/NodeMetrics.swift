@@ -26,6 +26,7 @@ package actor NodeMetrics: NodePart {
         await reportVault(found)
         await PackStore(node).reportPacks(found)
         await node.edges.reportMetrics(found)
+        await node.aside.reportMetrics(found)
         await node.reputation.reportMetrics(found)
         let requests = await node.service.requestCounts.map {
             "sunny_api_requests_total{route=\"\($0.route)\",status_class=\"\($0.statusClass)xx\"}"

@@ -67,6 +67,7 @@ struct ServiceList: ServiceSource {
             MoverService(shard),
             CardFileService(shard, vault: cards),
             Treasury(shard, exchange: exchange),
+            AsideBreaks(shard),
             webhooks.map { DeliveryService(shard, parts: $0) },
         ]
         return further(shard) + list.compactMap { $0 }

@@ -10,6 +10,8 @@ public protocol MerchantGateway: Sendable {
     var agreedTime: Timestamp? { get }
     /// Nil where every request begins at once.
     var admission: AdmissionGate? { get }
+    /// Nil where no work is ever set aside.
+    var workGuard: WorkGuard? { get }
     /// Nil on a node without files of countries and networks.
     var atlas: (any AddressAtlas)? { get }
     /// Whether a feature flag is on for a merchant. Loop only.
@@ -25,6 +27,7 @@ public protocol MerchantGateway: Sendable {
 extension MerchantGateway {
     public var agreedTime: Timestamp? { nil }
     public var admission: AdmissionGate? { nil }
+    public var workGuard: WorkGuard? { nil }
     public var atlas: (any AddressAtlas)? { nil }
     public var isOn: @Sendable (FeatureFlag, MerchantID) -> Bool { { _, _ in true } }
 

@@ -86,7 +86,7 @@ package actor SetupService: SetupRole {
             if let number { schedulePoll(of: id, number, after: Self.firstPause) }
         }
         if intent.closing.contains(where: { $0.due == $0.since }) {
-            _ = Task { await close(id) }
+            _ = Task { await shard.run(.timer(.setupIntent, id.stem, nil)) { await close(id) } }
         }
     }
 

@@ -73,7 +73,7 @@ struct CardReleases {
                     }
                     facts.append(.recordChanged(.method(next), told: nil))
                 }
-                return facts.isEmpty ? true : await shard.proposeCertainly(facts)
+                return await shard.proposeInParts(facts)
             }
             guard isDone else { return false }
         }

@@ -64,7 +64,10 @@ actor FolderReader: LoopActor {
     func start() {
         _ = Task {
             while !isStopped {
-                if await !self.readNext() { await loop.sleep(for: pause) }
+                let mark = shards().beginReading(source.name)
+                let hasMore = mark == nil ? false : await self.readNext()
+                mark?.end()
+                if !hasMore { await loop.sleep(for: pause) }
             }
         }
     }

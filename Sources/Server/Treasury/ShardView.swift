@@ -24,6 +24,11 @@ struct ShardView: Sendable {
         shards.indices.contains(place) && map.range(of: shards[place].group) != nil
     }
 
+    /// Nil while the reading of a source's files or books is set aside.
+    func beginReading(_ source: String) -> WorkGuard.Mark? {
+        shards.first?.directory.work.beginUnlessHeld(.reading(source))
+    }
+
     func place(of slot: Slot) -> Int { Int(map.group(of: slot).rawValue) }
 
     /// Nil without an answer, and at once where the view is outdated.

@@ -112,7 +112,7 @@ extension Treasury {
     func schedulePayouts(by bank: ClearingSource) async {
         let today = CivilDay(shard.clock.now(isLive: bank.isLive))
         let last = await replica.cursor(of: bank.name).payoutDay
-        guard last != today else { return }
+        guard last != today, !shard.work.pausesAll else { return }
         if let last, last < today {
             guard !shard.window.holdsPayouts(isLive: bank.isLive),
                 await hasWaitedForFiles(of: bank, today)
@@ -120,7 +120,7 @@ extension Treasury {
             var stuck: Set<String> = []
             await forEachOpen(.purse) { treasury, aggregate in
                 guard case .money(.purse(let purse)) = aggregate, purse.owner.isLive == bank.isLive,
-                    purse.paidOn != today
+                    purse.paidOn != today, !treasury.shard.work.pauses(purse.owner.merchant)
                 else { return }
                 let plan = await treasury.replica.plan(of: purse.owner)
                 if plan.schedule != .manual, plan.account(for: purse.currency) == nil {

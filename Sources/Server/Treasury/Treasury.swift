@@ -329,7 +329,15 @@ package actor Treasury: AnsweringService, TreasuryRole {
         var last: String?
         repeat {
             let page = await replica.openPage(kind, after: last)
-            for aggregate in page.aggregates where !shard.hasEnded { await visit(self, aggregate) }
+            for aggregate in page.aggregates where !shard.hasEnded {
+                guard let work = aggregate.work else {
+                    await visit(self, aggregate)
+                    continue
+                }
+                guard let mark = shard.work.beginUnlessHeld(work) else { continue }
+                await visit(self, aggregate)
+                mark.end()
+            }
             last = page.next
         } while last != nil && !shard.hasEnded
     }
@@ -347,5 +355,14 @@ package actor Treasury: AnsweringService, TreasuryRole {
             }
             guard isTold else { return }
         }
+    }
+}
+
+extension GatewayAggregate {
+    /// Lets one merchant's payouts be set aside, instead of all the shard's chores.
+    fileprivate var work: Work? {
+        if case .money(.purse(let purse)) = self { return .payouts(of: purse.owner) }
+        guard let record, let id = record.id else { return nil }
+        return .timer(id.kind, id.stem, record.owner)
     }
 }

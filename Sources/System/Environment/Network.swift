@@ -85,6 +85,9 @@ public protocol ByteStream: AnyObject, Sendable {
     /// Queues bytes for writing. Calls of one turn are sent together. After the end it is ignored.
     func write(_ bytes: [UInt8])
 
+    /// Sends the queue now, for a process that will not reach the end of its turn.
+    func sendNow()
+
     /// Bytes queued and not yet taken by the operating system. The writer bounds it.
     var unsentByteCount: Int { get }
 
@@ -97,6 +100,10 @@ public protocol ByteStream: AnyObject, Sendable {
 
     /// Closes at once, with a reset where the transport has one.
     func abort()
+}
+
+extension ByteStream {
+    public func sendNow() {}
 }
 
 /// Receives the events of a stream. Called on the loop.

@@ -122,7 +122,7 @@ final class StreamCore: LoopResident {
         core.atEndOfTurn { self.flush() }
     }
 
-    private func flush() {
+    func flush() {
         isFlushPlanned = false
         switch phase {
         case .open, .flushing: break

@@ -16,6 +16,7 @@ public final class UVStream: ByteStream {
 
     public func start(_ handler: any ByteStreamHandler) { core.object.start(handler) }
     public func write(_ bytes: [UInt8]) { core.object.write(bytes) }
+    public func sendNow() { core.object.flush() }
     public var unsentByteCount: Int { core.object.unsentByteCount }
     public func pauseReading() { core.object.setPaused(true) }
     public func resumeReading() { core.object.setPaused(false) }

@@ -6,6 +6,7 @@ import { isWell, margin } from "./health";
 import { ChangeButton, NodeLink, ReplicaBadge, StateBadge } from "./parts";
 import { Cluster, LinkShard, Shard } from "./types";
 import { State } from "./words";
+import { WorkSection } from "./WorkSection";
 
 /** A cluster may have 16,384 shards, and each row is drawn at each reading. */
 const PAGE_ROWS = 64;
@@ -106,6 +107,7 @@ export function ShardsPage({ cluster: { map } }: { cluster: Cluster }): JSX.Elem
         <Segments<string> label="Show" options={FILTERS} value={filter} onChange={setFilter} />
       }
     >
+      <WorkSection />
       <Card><ShardTable shards={shards} empty={empty} /></Card>
       <Card title="Link shards" lead="Each leader runs its region’s links to acquirers.">
         <Table

@@ -27,6 +27,20 @@ public struct RecordedPayment: Hashable, Sendable {
     /// events.
     public static let historyMilliseconds: Int64 = 30 * 86_400_000
 
+    /// From this size of its events on, a payment takes no more edits: every change writes its
+    /// whole row. That is some 300 updates of the largest metadata, or 100,000 usual ones.
+    public static let editedByteCountMax = 8 << 20
+    /// Larger events are folded at once, as the store takes no row beyond 64 MiB. Only a log from
+    /// before the bound on edits has so many.
+    private static let eventByteCountMax = 48 << 20
+
+    /// Whether the payment has room for another edit by its merchant.
+    public func takesEdit(at stamp: Timestamp) -> Bool {
+        guard let history else { return true }
+        return history.events.count < Self.editedByteCountMax
+            || stamp.milliseconds - history.lastAt.milliseconds > Self.historyMilliseconds
+    }
+
     /// A payment whose earlier states are not kept.
     public init(_ payment: Payment) {
         self.payment = payment
@@ -62,6 +76,8 @@ public struct RecordedPayment: Hashable, Sendable {
         let isOld =
             history.map {
                 stamp.milliseconds - $0.lastAt.milliseconds > Self.historyMilliseconds
+                    // The first event of an entry may have brought the bytes of the others.
+                    || $0.events.count > Self.eventByteCountMax && bytes?.isEmpty != true
             } ?? keepsHistory
         if isOld { history = History(base: payment, lastAt: stamp) }
         try payment.evolve(event)

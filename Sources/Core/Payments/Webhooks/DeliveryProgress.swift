@@ -46,6 +46,8 @@ public struct DeliveryProgress: Hashable, Sendable {
     }
 
     public var hasRoom: Bool { waiting.count < Self.waitingCountMax }
+    /// Resent events go beyond `waitingCountMax`. With this many the row has some 100 KiB.
+    public var hasRoomToResend: Bool { waiting.count < 16 * Self.waitingCountMax }
 
     /// Takes the next event of the feed.
     public mutating func take(isWanted: Bool, at now: Timestamp) {

@@ -20,6 +20,7 @@ package enum AdminRoutes {
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,
         FirewallModeInput.self, FirewallRuleInput.self, FirewallItemInput.self, DecoyInput.self,
         LimitInput.self, BanInput.self, ResumptionInput.self,
+        RetryInput.self, TimersInput.self,
         CardBookInput.self, CardRunInput.self, CardPieceInput.self,
     ]
 
@@ -77,6 +78,7 @@ package enum AdminRoutes {
         .page("vault", .open) { host, _ in
             JSON.page(VaultPage(await VaultOperations(host.node).vaultStatus()))
         },
+        .page("work", .open) { host, _ in JSON.line(await WorkPage(host.node)) },
         .dump("attempts") { await RoutedAttempt.lines(of: $0.node, $0.file.configuration) },
         .dump("decisions") { await RiskPage.decisions(of: $0.node) },
         .dump("payments") { await $0.node.paymentLines { JSON.line(PaymentRecord($0)) } },

@@ -108,7 +108,7 @@ struct ProcessorWatch {
     {
         loop.schedule(after: pause) {
             guard !shard.hasEnded else { return }
-            shard.onLoop { shard in _ = Task { await shard.run(work) } }
+            shard.onLoop { shard in _ = Task { await shard.run(.watch(of: id), work) } }
         }
     }
 
@@ -174,8 +174,6 @@ struct ProcessorWatch {
 }
 
 extension ShardGateway {
-    fileprivate func run(_ work: () async -> Void) async { await work() }
-
     /// Sends the calls that a reading asks for, until one is answered with a result.
     package func follow(_ first: Reading, of operation: LinkOperation) async -> (
         reading: Reading, answer: LinkMessage?

@@ -21,7 +21,11 @@ extension TransactionActor {
     func startWork(_ payment: Payment, begun: BegunRequest? = nil) {
         if let begun {
             runningRequestCount += 1
-            Task { await self.runRequest(payment, begun.request, begun.window) }
+            Task {
+                let mark = shard.work.begin(.payment(payment))
+                defer { mark.end() }
+                await self.runRequest(payment, begun.request, begun.window)
+            }
         }
         if payment.nextEffect?.state == .open, !isOutboxRunning {
             isOutboxRunning = true
@@ -305,8 +309,10 @@ extension TransactionActor {
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
         await shard.untilArchiveIsRead(for: id)
         while !shard.hasEnded, let payment = await shard.replica.payment(id),
-            let effect = payment.nextEffect, effect.state == .open
+            let effect = payment.nextEffect, effect.state == .open,
+            let mark = beginWork(on: payment)
         {
+            defer { mark.end() }
             isReversing = effect.reversedRequest != nil
             if let input = await result(of: effect, of: payment) {
                 backoff.reset()
@@ -326,8 +332,10 @@ extension TransactionActor {
         await shard.untilArchiveIsRead(for: id)
         while !shard.hasEnded, let payment = await shard.replica.payment(id),
             case let due = payment.surpluses.filter(\.isDue),
-            let surplus = due.first(where: { $0.number > last }) ?? due.first
+            let surplus = due.first(where: { $0.number > last }) ?? due.first,
+            let mark = beginWork(on: payment)
         {
+            defer { mark.end() }
             last = surplus.number
             var input: Input?
             if surplus.state == .owed { input = .answer(PaymentInput(.payer(.orderRefunds))) }

@@ -36,6 +36,8 @@ package actor TransactionActor: LoopActor {
     private var nextCommandID: UInt64 = 1
     var isOutboxRunning = false
     var isReturningSurpluses = false
+    /// The payment is set aside, and is recovered once an operator releases it.
+    var awaitsRelease = false
     /// A notice may start a fallback while the request before it still waits for its answer.
     var runningRequestCount = 0
     /// Whether the outbox is at a reversal.
@@ -73,12 +75,13 @@ package actor TransactionActor: LoopActor {
     /// True when nothing runs or waits: the actor can be removed.
     var isIdle: Bool {
         laneUserCount == 0 && pendingCommands.isEmpty && !isOutboxRunning
-            && runningRequestCount == 0 && !isReturningSurpluses
+            && runningRequestCount == 0 && !isReturningSurpluses && !awaitsRelease
     }
 
     // MARK: Commands
 
     func decideAndCommit(_ order: inout PaymentOrder) async -> CommandReply {
+        guard !shard.work.holds(.payment(id, order.owner)) else { return .failure(.unavailable) }
         let arrived = loop.now
         if !enterLaneIfFree(), await !enterLane(mayRefuse: true) { return .failure(.overloaded) }
         timeline = order.timeline
@@ -103,6 +106,9 @@ package actor TransactionActor: LoopActor {
                 return await refuse(.noSuchPayment(id), nil, order)
             }
             payment = found
+            if let full = shard.refusal(ofEdit: order.command, of: id) {
+                return await refuse(full, nil, order)
+            }
         }
         let participants = Participants.of(payment, and: order.participant, in: shard)
         defer { participants?.leaveLanes() }
@@ -357,7 +363,9 @@ package actor TransactionActor: LoopActor {
             leaveLane()
             if holdsTreasury { shard.lanes.leave(.treasury) }
         }
-        guard let payment = await shard.replica.payment(id) else { return false }
+        guard let payment = await shard.replica.payment(id), let mark = beginWork(on: payment)
+        else { return false }
+        defer { mark.end() }
         var after = payment
         var events = await decide(given, on: &after)
         let begun = nextRequest(from: payment, to: &after, by: &events)
@@ -396,6 +404,7 @@ package actor TransactionActor: LoopActor {
             follow(events, from: payment, to: after, begun)
         }
         finish(answers, with: isCommitted ? after : nil)
+        if !isCommitted, shard.work.isSetAside(.payment(payment)) { awaitRelease(of: payment) }
         return isCommitted && !shard.hasEnded
     }
 
@@ -515,21 +524,6 @@ package actor TransactionActor: LoopActor {
             return pending.deadline - loop.now > .seconds(1) ? pending.deadline : nil
         }
         return nil
-    }
-
-    /// Takes up work that was open in the log at the start of the term: a request without a result
-    /// has an unknown outcome, and an effect may have been sent.
-    func recover(_ found: Payment) async {
-        markSent(found)
-        interruption = Interruption(foundIn: found)
-        // The shard would not serve during one commit after the other.
-        for request in found.pendingRequests {
-            runningRequestCount += 1
-            Task { await self.giveUp(request, of: found) }
-        }
-        let payment = await shard.replica.payment(id) ?? found
-        startWork(payment)
-        ProcessorWatch(shard: shard, id: id).start(payment)
     }
 
     /// Expires the parts of the payment that are due.

@@ -30,8 +30,10 @@ struct ResendEvent: RecordCommand {
         guard let endpoint = await context.replica.endpoint(id),
             endpoint.header.owner == context.owner, !endpoint.isDeleted,
             await !context.hides(.endpoint(endpoint)),
-            await context.shard.deliveries?.resend(number, to: id) == true
+            let deliveries = await context.shard.deliveries
         else { throw .noSuch(.endpoint, id.stem) }
+        guard await deliveries.hasRoomToResend(to: id) else { return .reply(.failure(.overloaded)) }
+        guard await deliveries.resend(number, to: id) else { throw .noSuch(.endpoint, id.stem) }
         return .commit([], showing: .endpoint(endpoint))
     }
 }

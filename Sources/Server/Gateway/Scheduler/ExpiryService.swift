@@ -41,7 +41,9 @@ package actor ExpiryService: ShardService {
     }
 
     package func open() {
-        if shard.routing.directory.hasRegionalMethods { _ = Task { await pollPayers() } }
+        if shard.routing.directory.hasRegionalMethods {
+            _ = Task { await shard.run(job: "polls of payers") { await pollPayers() } }
+        }
     }
 
     /// Polls the payments that are due first, as a new leader does not load those that wait.

@@ -51,6 +51,11 @@ package actor Scheduler: ShardService {
 
     package func testClockMoved() { hasClockMoved = true }
 
+    package func asideListChanged() {
+        rest = nil
+        beginPass(retriesAll: true)
+    }
+
     /// After the test clock has moved, later services' chores see the expiries that it has caused.
     package func doChores() async {
         guard hasClockMoved else { return }
@@ -202,10 +207,29 @@ package actor Scheduler: ShardService {
     }
 
     private func perform(_ item: DueQueue.Item) async {
-        if !shard.hasEnded { await shard.services.perform(due: item.object) }
+        let object = item.object
+        if !shard.hasEnded, await !isPaused(object),
+            let mark = shard.work.beginUnlessHeld(.timer(object.kind, object.stem, object.owner))
+        {
+            await shard.services.perform(due: object)
+            mark.end()
+        }
         let successor = shard.hasEnded ? nil : await successor(of: item.object)
         queue.finish(item, leaving: successor, at: loop.now)
         resumeStarting()
+    }
+
+    /// The timers of payments and setup intents end holds and unknown outcomes, so they never
+    /// pause. An invoice's does both kinds of work, and decides by itself.
+    private func isPaused(_ object: DueObject) async -> Bool {
+        guard shard.work.hasPauses, object.kind != .setupIntent, object.kind != .invoice
+        else { return false }
+        if let owner = object.owner { return shard.work.pauses(owner.merchant) }
+        for id in object.records {
+            guard let record = await shard.replica.record(id) else { continue }
+            return shard.work.pauses(record.merchant)
+        }
+        return false
     }
 
     /// The object's row, if it is still due. Removes one that has outlived its record.

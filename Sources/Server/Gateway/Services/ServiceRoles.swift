@@ -82,6 +82,7 @@ extension ShardGateway {
 package protocol DeliveryRole: ShardService {
     /// Sends an event once more; false without such an endpoint.
     func resend(_ number: UInt64, to id: EndpointID) async -> Bool
+    func hasRoomToResend(to id: EndpointID) async -> Bool
     /// Signs and sends the body of another sender's event once; true if the endpoint has taken it.
     func relay(_ body: [UInt8], to endpoint: WebhookEndpoint) async -> Bool
     /// Whether a completed session's page has to wait for the shop, or may have to.

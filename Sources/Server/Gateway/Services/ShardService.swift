@@ -25,6 +25,8 @@ package protocol ShardService: LoopActor {
     nonisolated func committed(_ events: [ShardEvent])
     /// The reason against the new version of a record that a merchant's command would commit.
     func refusal(of record: MerchantRecord) async -> Refusal?
+    /// Whether a fact is valid by itself, and may be committed ahead of an entry that is too large.
+    func standsAlone(_ fact: ShardEvent) async -> Bool
     /// Commits a command that the gateway does not decide itself; nil for another service's.
     func perform(_ command: MoneyCommand, _ request: MerchantRequest, _ key: KeyFacts) async
         -> CommandReply?
@@ -43,6 +45,8 @@ package protocol ShardService: LoopActor {
     /// Checks state outside the shard at every tick, also while the shard rests.
     nonisolated func tick()
     func testClockMoved() async
+    /// Work was set aside, paused or released.
+    func asideListChanged() async
 
     /// Starts nothing that the next gateway would repeat, as a split is about to end this one.
     func pause() async
@@ -62,6 +66,7 @@ extension ShardService {
     package nonisolated func end() {}
     package nonisolated func committed(_ events: [ShardEvent]) {}
     package func refusal(of record: MerchantRecord) async -> Refusal? { nil }
+    package func standsAlone(_ fact: ShardEvent) async -> Bool { false }
     package func perform(_ command: MoneyCommand, _ request: MerchantRequest, _ key: KeyFacts)
         async -> CommandReply?
     { nil }
@@ -72,6 +77,7 @@ extension ShardService {
     package func nextWork() async -> Timestamp? { nil }
     package nonisolated func tick() {}
     package func testClockMoved() async {}
+    package func asideListChanged() async {}
     package func pause() async {}
     package func flush() async {}
     package func resume() async {}

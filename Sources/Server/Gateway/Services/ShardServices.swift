@@ -10,6 +10,7 @@ package actor ShardServices: LoopActor {
         loop.asUnownedSerialExecutor()
     }
     private let host: ShardHost
+    private let workGuard: WorkGuard
     /// Empty outside the gateway's life: services and their gateway hold each other.
     private var list: [any ShardService] = []
     private var isOpen = false
@@ -17,8 +18,8 @@ package actor ShardServices: LoopActor {
     package private(set) var isWorking = false
     private var hasChores = false
 
-    init(_ host: ShardHost, loop: any NodeLoop) {
-        (self.host, self.loop) = (host, loop)
+    init(_ host: ShardHost, _ workGuard: WorkGuard, loop: any NodeLoop) {
+        (self.host, self.workGuard, self.loop) = (host, workGuard, loop)
     }
 
     /// Loop only.
@@ -49,11 +50,19 @@ package actor ShardServices: LoopActor {
     }
 
     func answer<Ask: ServiceAsk>(_ ask: Ask, deadline: MonotonicInstant) async -> Ask.Answer? {
-        await answerer(of: Ask.tag)?.answer(local: ask, deadline: deadline)
+        guard let service = answerer(of: Ask.tag),
+            let mark = workGuard.beginUnlessHeld(.ask(to: service, host.group, { ask.message }))
+        else { return nil }
+        defer { mark.end() }
+        return await service.answer(local: ask, deadline: deadline)
     }
 
     package func answer(message: [UInt8], deadline: MonotonicInstant) async -> [UInt8]? {
-        await answerer(of: message)?.answer(message: message, deadline: deadline)
+        guard let service = answerer(of: message),
+            let mark = workGuard.beginUnlessHeld(.ask(to: service, host.group, { message }))
+        else { return nil }
+        defer { mark.end() }
+        return await service.answer(message: message, deadline: deadline)
     }
 
     package func eraseCopies(of owner: MerchantMode) async -> Bool {
@@ -116,7 +125,11 @@ package actor ShardServices: LoopActor {
                 continue
             }
             hasChores = false
-            for service in list { await service.doChores() }
+            for service in list {
+                let mark = workGuard.beginUnlessHeld(.chores(of: service, host.group))
+                if mark != nil { await service.doChores() }
+                mark?.end()
+            }
         }
     }
 }

@@ -67,6 +67,8 @@ package actor MerchantActor: LoopActor {
         guard activeCount < Self.activeCountMax else { return .failure(.overloaded) }
         activeCount += 1
         defer { activeCount -= 1 }
+        let mark = shard.work.begin(.command(request))
+        defer { mark.end() }
         guard await accepts(request) else { return .failure(.keyEnded) }
         let claim = request.claim
         // The read returns the record of the moment in which it ends.
@@ -79,6 +81,7 @@ package actor MerchantActor: LoopActor {
             guard reservations[claim.keyDigest] == nil else { return inUse(claim) }
         }
         if request.isReplayOnly { return .failure(.nothingStored) }
+        guard !shard.work.isPresentWorkHeld else { return .failure(.unavailable) }
         reservations[claim.keyDigest] = claim.fingerprint
         defer { reservations[claim.keyDigest] = nil }
         if let fault = request.fault { await shard.faults.add(fault, for: request.requestID) }
@@ -98,6 +101,9 @@ package actor MerchantActor: LoopActor {
         -> CommandReply?
     {
         if case .inFlight(let awaited) = record.state, record.matches(request.claim.fingerprint) {
+            guard !shard.work.holds(.payment(awaited.payment, request.owner)) else {
+                return .failure(.unavailable)
+            }
             shard.takeSecrets(of: request.command, repeatedFor: awaited.payment)
         }
         guard !record.isExpired(at: shard.clock.nextStamp()) else { return nil }

@@ -90,9 +90,22 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
 
     func start() async {
         await node.answer(for: group, by: self)
+        let isClosed = directory.work.holds(replicaWork)
+        host.onLoop { $0.isClosed = isClosed }
+        guard !isClosed else { return }
         services = source.replicaServices(of: self)
         for service in services { await service.start() }
         await host.start(observer: self)
+    }
+
+    /// Applying the shard's log on this node, and beginning a term.
+    package nonisolated var replicaWork: Work { .replica(of: group, at: node.seat.name) }
+
+    func asideListChanged() async {
+        if host.onLoop({ $0.isClosed }) { return await start() }
+        guard let gateway = begunGateway, await !gateway.isClosed else { return }
+        for service in gateway.services.all { await service.asideListChanged() }
+        gateway.services.wake()
     }
 
     /// The reason why this node cannot have the shard's requests served; nil when it can: by
@@ -322,6 +335,11 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
     ) async -> QueryReply? {
         guard let slots = await replica.servedSlots(), slots.contains(asker.merchant.stem.slot)
         else { return nil }
+        let owner = MerchantMode(merchant: asker.merchant, isLive: asker.isLive)
+        guard let mark = directory.work.beginUnlessHeld(.query(query, of: owner)) else {
+            return .failure(.unavailable)
+        }
+        defer { mark.end() }
         let server = serving.server
         let stored = await admission.gate.reading(query) {
             await source.answer(query, by: asker, from: replica, server, deadline: deadline)

@@ -10,6 +10,7 @@ package import Topology
 package final class ShardDirectory: RandomAccessCollection, @unchecked Sendable {
     private let node: ClusterNode
     package let cards: any CardOpener
+    package let work = WorkGuard()
     private var shards: [MerchantShard] = []
     /// A hint for routing: a shard's own rows decide which slots it serves.
     package private(set) var slots: SlotMap

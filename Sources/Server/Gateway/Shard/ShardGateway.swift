@@ -52,6 +52,7 @@ package actor ShardGateway: LoopActor {
     nonisolated let deferrals: DeferralQueue
     package nonisolated let faults: FaultOrders
     nonisolated let meter: LoadMeter
+    package nonisolated var work: WorkGuard { place.directory.work }
     package nonisolated var sessions: SessionSteps { SessionSteps(shard: self) }
     /// Nil outside the term.
     package private(set) var treasury: (any TreasuryRole)?
@@ -101,7 +102,7 @@ package actor ShardGateway: LoopActor {
         self.term = term
         self.options = options
         hasRoutingPolicy = options.routing != nil
-        self.services = ShardServices(replica.host, loop: loop)
+        self.services = ShardServices(replica.host, place.directory.work, loop: loop)
         source = services
         self.random = random
         self.metrics = metrics
@@ -143,6 +144,8 @@ package actor ShardGateway: LoopActor {
     /// Takes up work that is open in the log. Commands are accepted once it returns. A restored
     /// shard begins once more when it opens.
     package func begin() async {
+        let mark = work.begin(place.replicaWork)
+        defer { mark.end() }
         let facts = await replica.facts()
         held = facts.holding(of: group, foundingCount: host.shardCount)
         if facts.tenure != nil { host.noteInUse(.splits) }
@@ -278,6 +281,8 @@ package actor ShardGateway: LoopActor {
             preconditionFailure("\(host.group) decided on a stale \(key.id)")
         case .refused(.overloaded):
             return false
+        case .refused(.tooLarge):
+            return await EntryParts(shard: self).commit(oversized: events)
         case .refused(.notServing), .refused(.staleTerm), .refused(.noRoom), .lost:
             isLosingLeadership = true
             return false
@@ -302,6 +307,8 @@ package actor ShardGateway: LoopActor {
                 // Proposals are rejected while the leadership is offered to a peer. If the peer
                 // does not take it, this term continues, and no other leader would do this work.
                 await loop.sleep(for: .milliseconds(50))
+            case .refused(.tooLarge):
+                return await EntryParts(shard: self).commit(oversized: events)
             case .refused(.staleTerm), .lost:
                 return false
             }

@@ -55,7 +55,11 @@ package actor ErasureService: AnsweringService {
             if erasures[subject] == nil, running.count < Self.searchCountMax {
                 if erasures.count >= Self.erasureCountMax { erasures = running }
                 erasures[subject] = .searching
-                _ = Task { self.erasures[subject] = await self.runErasure(of: subject) }
+                _ = Task {
+                    await shard.run(job: "erasure") {
+                        self.erasures[subject] = await self.runErasure(of: subject)
+                    }
+                }
             }
             await loop.sleep(for: .milliseconds(20))
         }

@@ -68,7 +68,7 @@ package actor PrivacyService: ShardService {
     private func take(_ job: PrivacyJob) {
         guard job.isOpen else { return }
         queue.append((job.stem, job.owner))
-        if queue.count == 1 { _ = Task { await self.work() } }
+        if queue.count == 1 { _ = Task { await shard.run(job: "redaction") { await self.work() } } }
     }
 
     private func work() async {

@@ -135,9 +135,10 @@ package actor RetentionService: AnsweringService {
     }
 
     private func wake() {
-        guard mayHavePolicy, !isSweeping, !shard.onLoop({ $0.isClosed }) else { return }
+        guard mayHavePolicy, !isSweeping, !shard.work.pausesAll, !shard.onLoop({ $0.isClosed })
+        else { return }
         isSweeping = true
-        _ = Task { await self.sweep() }
+        _ = Task { await shard.run(job: "retention") { await self.sweep() } }
     }
 
     private func sweep() async {

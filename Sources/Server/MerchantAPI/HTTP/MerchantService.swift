@@ -143,6 +143,11 @@ public actor MerchantService {
     @inline(never)
     private func page(_ exchange: inout Exchange) async -> APIResponse? {
         guard let page = Page(exchange.request) else { return nil }
+        let mark = gateway.workGuard?.begin(.page(exchange.request.method, exchange.request.path))
+        defer { mark?.end() }
+        guard gateway.workGuard?.isPresentWorkHeld != true else {
+            return exchange.response(Answer(.unavailable))
+        }
         return await showChecked(page, &exchange).compressible(as: page)
     }
 
@@ -226,6 +231,8 @@ public actor MerchantService {
             try await confirm(account, isOf: caller, by: exchange.deadline)
         }
         exchange.admitted = owner
+        let mark = try beginWork(of: exchange, match.route, owner)
+        defer { mark?.end() }
 
         var parameters = try screenedParameters(of: exchange, for: match.route)
         let ids = IncomingIDs(match, parameters, of: caller.merchant)
@@ -252,6 +259,18 @@ public actor MerchantService {
             parameters.wipeSecrets()
             return try await send(draft, subject, parameters, expansion, exchange)
         }
+    }
+
+    @inline(never)
+    private func beginWork(
+        of exchange: Exchange, _ route: APIRoute, _ owner: MerchantMode
+    ) throws(APIError) -> WorkGuard.Mark? {
+        guard let workGuard = gateway.workGuard else { return nil }
+        let work = Work.request(
+            owner, route: route.template, path: exchange.request.path,
+            variant: exchange.headers.idempotencyKey ?? exchange.request.query)
+        guard let mark = workGuard.beginUnlessHeld(work) else { throw .unavailable }
+        return mark
     }
 
     @inline(never)

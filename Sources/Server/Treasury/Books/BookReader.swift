@@ -77,7 +77,10 @@ actor BookReader: LoopActor {
     func start() {
         _ = Task {
             while !isStopped {
-                await self.visitAccounts()
+                if let mark = shards().beginReading(link.name) {
+                    await self.visitAccounts()
+                    mark.end()
+                }
                 await loop.sleep(for: pause)
             }
         }

@@ -79,7 +79,10 @@ actor InboxReader: LoopActor {
     func start() {
         _ = Task {
             while !isStopped {
-                await self.doRound()
+                if let mark = shards().beginReading(source.name) {
+                    await self.doRound()
+                    mark.end()
+                }
                 await loop.sleep(for: .milliseconds(source.isLive ? 5000 : 100))
             }
         }

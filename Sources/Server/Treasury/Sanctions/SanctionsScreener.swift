@@ -153,7 +153,7 @@ actor SanctionsScreener: LoopActor {
         isFollowing = true
         _ = Task {
             if isUncounted { _ = await inLane { undecided = await holds().undecidedCount } }
-            await self.follow()
+            await shard.run(job: "sanctions screening") { await self.follow() }
             isFollowing = false
         }
     }

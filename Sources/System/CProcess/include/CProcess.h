@@ -28,6 +28,15 @@ int sunny_open_pipe(int *ends);
 /// the calling thread ends. Returns its id, or the negated `errno` value.
 int sunny_start_confined(char *const *arguments, const int *streams, unsigned long byte_count);
 
+/// Has a trap or a fault of memory write a report to `path`: `head`, the signal and a backtrace.
+/// It then calls `handler` on the same thread with the report's descriptor, or -1, and with 1 if a
+/// check of the program's own has failed. The process ends by the signal. A signal that another
+/// process has sent leaves no report.
+void sunny_report_traps(const char *path, const char *head, void (*handler)(int, int));
+
+/// Lets the calling thread report the overflow of its stack too.
+void sunny_add_signal_stack(void);
+
 /// The descriptor of a new file in memory, or -1.
 int sunny_open_memory_file(void);
 

@@ -1,0 +1,61 @@
+import CommandKit
+import Environment
+import Glibc
+import Journal
+import Logging
+import Node
+import Primitives
+import Settings
+import Synchronization
+import Transport
+
+/// Has a node that traps leave a report in `traps` of its data folder, and set its work aside.
+enum TrapReporter {
+    /// A signal handler has no context of its own.
+    private static let process = Mutex<NodeProcess?>(nil)
+    /// A node in a crash loop must not fill its disk.
+    private static let reportCountMax = 20
+
+    static func install(for node: NodeProcess) {
+        let (folder, files) = (node.file.configuration.dataDirectory + "/traps", PosixFileSystem())
+        // A node starts on a full disk too.
+        try? files.createDirectory(folder)
+        for name in ((try? files.list(folder)) ?? []).dropLast(reportCountMax) {
+            try? files.remove("\(folder)/\(name)")
+        }
+        process.withLock { $0 = node }
+        node.loop.post { ThisProcess.addSignalStack() }
+        ThisProcess.reportTraps(
+            to: "\(folder)/\(node.started.seconds).txt", head: "\(VersionReport())"
+        ) { TrapReporter.finish(report: $0, isFailedCheck: $1 != 0) }
+    }
+
+    private static func finish(report: Int32, isFailedCheck: Bool) {
+        guard let node = process.withLock({ $0 }) else { return }
+        let keeper = node.node.aside
+        let work = node.loop.isCurrent ? keeper.onLoop { $0.setAsideTrappedWork() } : nil
+        let line = "\nwork            \(work ?? "unnamed")\n"
+        _ = write(report, line, line.utf8.count)
+        // After a fault of memory, nothing that this process holds is sent any more.
+        guard work != nil, isFailedCheck else { return }
+        keeper.onLoop { $0.tellLastWords() }
+        // The reset of a connection with unread input drops the bytes that have not left yet.
+        usleep(50_000)
+    }
+
+    static func log(_ notice: WorkNotice, to logger: Logger) {
+        switch notice {
+        case .changed(let work, let state, let node, let detail):
+            let isOrdered = state == "paused" || state == "released"
+            logger.log(
+                level: isOrdered ? .info : .error, isOrdered ? "work \(state)" : "work set aside",
+                metadata: [
+                    "work": "\(work)", "state": "\(state)", "at": "\(node)", "detail": "\(detail)",
+                ])
+        case .failed(let work, let reason):
+            logger.error("work failed", metadata: ["work": "\(work)", "reason": "\(reason)"])
+        case .fileFailed(let reason):
+            logger.error("file of set-aside work failed", metadata: ["reason": "\(reason)"])
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package import Payments
+package import Primitives
+import Vault
+
+/// Names a piece of work alike on every node. It has ids and digests, and no text of a user.
+package struct WorkName: Hashable, Sendable, CustomStringConvertible {
+    /// Shared by the pieces that one bug is likely to hit together, such as a merchant's invoices.
+    package let family: String
+    /// Empty where the family has one piece.
+    package let subject: String
+
+    package init(_ family: String, _ subject: String = "") {
+        (self.family, self.subject) = (family, subject)
+    }
+
+    package static func timers(of merchant: MerchantID) -> Self { Self("timers of \(merchant)") }
+
+    package var description: String { subject.isEmpty ? family : "\(family): \(subject)" }
+
+    /// For the command line.
+    package var id: String { "work_" + Self.digest(Array(description.utf8)) }
+
+    /// Too short to confirm a guess of the content, or to pass for a card number.
+    package static func digest(_ bytes: [UInt8]) -> String {
+        sha256Digest(of: bytes).prefix(4).map {
+            String($0 >> 4, radix: 16) + String($0 & 15, radix: 16)
+        }
+        .joined()
+    }
+}
+
+/// The shard that shows the break of money which waits for some work.
+package enum MoneyPlace: Hashable, Sendable {
+    case withObject(IdentifierStem)
+    case shard(UInt32)
+}
+
+/// A piece of work that a node is doing. Its name is made only after a trap, or while some work is
+/// set aside, so the cases on a payment's path allocate nothing.
+package enum Work: Sendable {
+    /// At the node that the client has reached.
+    case request(MerchantMode, route: String, path: String, variant: String)
+    /// At the shard's leader. Requests without an idempotency key have no fingerprint.
+    case command(MerchantMode, kind: String, fingerprint: [UInt8])
+    /// A payment's messages, their answers and its recovery.
+    case payment(PaymentID, MerchantMode)
+    case other(money: MoneyPlace? = nil, @Sendable () -> WorkName)
+
+    package var name: WorkName {
+        switch self {
+        case .request(let owner, let route, let path, let variant):
+            WorkName(
+                "request \(route) of \(owner.label)",
+                WorkName.digest(Array("\(path) \(variant)".utf8)))
+        case .command(let owner, let kind, let fingerprint):
+            WorkName(
+                "command \(kind) of \(owner.label)",
+                fingerprint.isEmpty ? "without a key" : WorkName.digest(fingerprint))
+        case .payment(let id, let owner): WorkName("payment of \(owner.label)", "\(id)")
+        case .other(_, let name): name()
+        }
+    }
+
+    /// Nil where no money waits for it.
+    package var money: MoneyPlace? {
+        switch self {
+        case .request, .command: nil
+        case .payment(let id, _): .withObject(id.stem)
+        case .other(let money, _): money
+        }
+    }
+}
+
+extension Work {
+    @inline(never)
+    package static func command(_ request: MerchantRequest) -> Work {
+        let kind: String =
+            switch request.command {
+            case .createPayment: "createPayment"
+            case .object(let inner): caseName(of: inner)
+            default: caseName(of: request.command)
+            }
+        let owner = MerchantMode(merchant: request.merchant, isLive: request.isLive)
+        return .command(owner, kind: kind, fingerprint: request.claim.fingerprint)
+    }
+
+    package static func query(_ query: MerchantQuery, of owner: MerchantMode) -> Work {
+        .other {
+            WorkName(
+                "query \(caseName(of: query)) of \(owner.label)", WorkName.digest(query.encoded))
+        }
+    }
+
+    /// Each address is a family of its own, as a page names no merchant.
+    package static func page(_ method: String, _ path: String) -> Work {
+        .other { WorkName("payer's page \(WorkName.digest(Array("\(method) \(path)".utf8)))") }
+    }
+
+    package static func payment(_ payment: Payment) -> Work {
+        .payment(payment.id, MerchantMode(merchant: payment.merchant, isLive: payment.isLive))
+    }
+
+    /// The look-ups of a payment at its processor.
+    package static func watch(of id: PaymentID) -> Work { timer(nil, id.stem, nil) }
+
+    /// - Parameter kind: nil for a payment.
+    package static func timer(_ kind: RecordKind?, _ stem: IdentifierStem, _ owner: MerchantMode?)
+        -> Work
+    {
+        let prefix: String? =
+            switch kind {
+            case nil: "pi_"
+            case .subscription: "sub_"
+            case .invoice: "in_"
+            case .payout: "po_"
+            default: nil
+            }
+        return .other(money: prefix.map { _ in .withObject(stem) }) {
+            let (timer, id) = (
+                "\(kind.map { "\($0)" } ?? "payment") timer", (prefix ?? "") + stem.text
+            )
+            return owner.map { WorkName("\(timer) of \($0.label)", id) }
+                ?? WorkName("\(timer) \(id)")
+        }
+    }
+
+    package static func payouts(of owner: MerchantMode) -> Work {
+        .other(money: .withObject(owner.merchant.stem)) {
+            WorkName("scheduled payouts of \(owner.label)")
+        }
+    }
+
+    package static func webhook(_ number: UInt64, to id: EndpointID) -> Work {
+        .other { WorkName("webhook to \(id)", "event \(number)") }
+    }
+
+    package static func job(_ name: String, _ id: some CustomStringConvertible & Sendable) -> Work {
+        .other { WorkName("\(name) \(id)") }
+    }
+
+    /// The files or books of an acquirer, a bank or a processor.
+    package static func reading(_ source: String) -> Work {
+        .other(money: .shard(0)) { WorkName("reading of \(source)") }
+    }
+
+    /// One node's alone: the cause may be its disk or its release, and its peers then serve on.
+    package static func replica(of group: GroupID, at node: String) -> Work {
+        .other { WorkName("shard \(group.rawValue) at \(node)") }
+    }
+
+    /// The name of an enum's case, without its values.
+    private static func caseName(of value: Any) -> String {
+        Mirror(reflecting: value).children.first.map { $0.label ?? "" } ?? "\(value)"
+    }
+}
+
+extension MerchantMode {
+    fileprivate var label: String { "\(merchant) (\(isLive ? "live" : "test"))" }
+}
