@@ -83,10 +83,9 @@ def print_recovery(sunny: str, name: str, cluster: str, fault: str, seeds: int) 
 
 
 def unserved(verdicts: list[Verdict], part: slice) -> float:
-    """The share of these seconds that was an outage. Each counts alike: during one, customers do
-    not get to their later requests."""
+    """The share of these seconds that was an outage. Customers come at an even rate."""
     seconds = [second for verdict in verdicts for second in verdict["seconds"][part]]
-    return 1 - sum(one["served"] / one["requests"] for one in seconds) / len(seconds)
+    return 1 - sum(one["served"] for one in seconds) / sum(one["payments"] for one in seconds)
 
 
 def cost(sunny: str, nodes: list[str], fault: str) -> tuple[float, float]:

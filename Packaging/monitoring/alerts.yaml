@@ -174,6 +174,34 @@ groups:
           description: >-
             A node that had a backup destination runs without one. Set `backup.destination`.
           runbook: docs/reference/alerts.md#sunnynodewithoutbackups
+      - alert: SunnyPaymentsFailing
+        expr: |
+          sum by (job) (increase(sunny_payments_total{mode="live",outcome="failed"}[5m])) >= 3
+          and sum by (job) (rate(sunny_payments_total{mode="live",outcome="failed"}[2m]))
+          / sum by (job) (rate(sunny_payments_total{mode="live"}[2m])) > 0.05
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5 % of live payments get no decision of their issuer."
+          description: >-
+            Over 5 % of live payments end in an error, stay unknown, or are declined for want of a
+            link. Run `sunny links list` and `sunny cluster status`.
+          runbook: docs/reference/alerts.md#sunnypaymentsfailing
+      - alert: SunnySuccessesFell
+        expr: |
+          sum by (job) (increase(sunny_payments_total{mode="live"}[15m])) >= 20
+          and sum by (job) (rate(sunny_payments_total{mode="live",outcome="succeeded"}[15m]))
+          / sum by (job) (rate(sunny_payments_total{mode="live"}[15m]))
+          < 0.5 * sum by (job) (rate(sunny_payments_total{mode="live",outcome="succeeded"}[1d]))
+          / sum by (job) (rate(sunny_payments_total{mode="live"}[1d]))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The share of live payments that succeed has halved."
+          description: >-
+            In 15 minutes with at least 20 live payments, the share of successes is under half of
+            the day's. Look at the last change of a release, a rule or a link.
+          runbook: docs/reference/alerts.md#sunnysuccessesfell
       - alert: SunnyRequestsFailing
         expr: |
           sum by (job) (rate(sunny_api_requests_total{status_class="5xx"}[1m]))

@@ -117,6 +117,20 @@ func continuousHypothesis() throws {
     #expect(verdict.figures.map(\.isKept) == [true, true, false, true])
 }
 
+@Test("quick declines are an outage, however many polls are answered beside them")
+func pollsAreNotServed() {
+    var traffic = TrafficLog()
+    for second in 0..<20 {
+        let now = Duration.seconds(second)
+        traffic.end(traffic.begin(at: now), at: now, isFailed: second < 15)
+        for _ in 0..<50 { traffic.end(traffic.begin(at: now, isPayment: false), at: now) }
+    }
+    let whole = [Duration.zero ..< .seconds(20)]
+    #expect(traffic.figure(.prompt, in: whole, at: .seconds(20)) == 100)
+    #expect(traffic.figure(.served, in: whole, at: .seconds(20)) == 25)
+    #expect(traffic.recovery(since: .zero, until: .seconds(20)) == .milliseconds(14_250))
+}
+
 @Suite("A verdict")
 struct ChaosVerdictTests {
     /// Of 30 s with a request each second, and a leader that is killed from 10 s until `end`.

@@ -20,7 +20,7 @@ SCENARIO_ALERTS = {
     "majority-killed": ["ShardWithoutLeader", "NodeNotReady", "RequestsFailing"],
     "leaders-killed-one-after-another": ["LeadersChanging"],
     "acquirer-slow": ["RequestsSlow"],
-    "acquirer-cut-off": ["AcquirerDown", "ReversalsOpen"],
+    "acquirer-cut-off": ["AcquirerDown", "ReversalsOpen", "PaymentsFailing"],
     "acquirer-silent-for-long": ["AcquirerSilent"],
     "acquirer-declining-every-card": ["AcquirerDeclining"],
     "link-owner-loses-its-route": ["CounterpartUnreachable"],
@@ -120,6 +120,9 @@ def scraped(scenario, folder):
     rules, series = RULES.read_text(), defaultdict(dict)
     for line in (folder / "metrics").read_text().splitlines()[:-1]:
         name, value, second = line.rsplit(" ", 2)
+        # The scenario's payments stand for live ones.
+        if name.startswith("sunny_payments_total"):
+            name = name.replace('"live"', '"none"').replace('"test"', '"live"')
         series[name][int(second) // 15] = value
     return {
         name: " ".join(values.get(step, "stale") for step in range(max(values) + 2))
@@ -197,8 +200,20 @@ def test_splits_that_go_on_are_not_stuck(tmp_path: Path) -> None:
     assert_fired([], ".*", series, 15_000, tmp_path, "10m")
 
 
+@pytest.mark.parametrize(("step", "names"), [(6, []), (1, ["SuccessesFell"])])
+def test_successes_are_compared_with_their_past(
+    step: int, names: list[str], tmp_path: Path
+) -> None:
+    name = 'sunny_payments_total{mode="live",outcome="%s"}'
+    series = {
+        name % "succeeded": f"0+8x999 8000+{step}x100",
+        name % "declined": f"0+2x999 2000+{10 - step}x100",
+    }
+    assert_fired(names, ".*", series, 16_500, tmp_path, "1m")
+
+
 def test_every_alert_has_a_test():
     [group] = yaml.safe_load(RULES.read_text())["groups"]
-    tested = set(SERIES_ALERTS).union(*SCENARIO_ALERTS.values())
+    tested = {"SuccessesFell", *SERIES_ALERTS}.union(*SCENARIO_ALERTS.values())
     tested = tested.union(*(names for _, names in VANISHING.values()))
     assert {rule["alert"].removeprefix("Sunny") for rule in group["rules"]} == tested

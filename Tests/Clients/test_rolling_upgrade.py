@@ -63,7 +63,7 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
         before = must("cluster", "version")["version"]
         must("cluster", "flags", "set", "rebalancing", "off")
         done = must(*upgrade(restart(binary(), "new")), "--max-slowdown", 250)
-        assert done == {"state": "held", "version": before}
+        assert (done["state"], done["version"]) == ("held", before)
         assert "held until" in refused(0, "cluster", "version")
         newest = must("cluster", "upgrade", "--confirm")["version"]
         eventually(lambda: must("cluster", "version")["version"] == newest)
@@ -147,6 +147,7 @@ def test_harm_begins_above_the_slowdown_and_a_quarter_second(
         threading.Thread(target=server.serve_forever, daemon=True).start()
         for before, after, code, told in [
             (0.0625, 0.25, 0, "all nodes are upgraded"),
+            (0.0625, 0.0625, 0, "too few payments to compare"),
             (0.0625, 0.251, 1, "rose from 62 to 251 ms"),
             (0.25, 0.75, 0, "all nodes are upgraded"),
             (0.25, 0.751, 1, "rose from 250 to 751 ms"),
@@ -185,6 +186,28 @@ def test_an_upgrade_that_makes_requests_fail_goes_back(demo, tmp_path):
     assert not set_flags()
     # The first release has no customers.
     assert demo.post("/v1/payment_intents", {"amount": 1000, "currency": "usd"}).status == 200
+
+
+@pytest.mark.long
+def test_an_upgrade_after_which_payments_are_declined_goes_back(demo, tmp_path):
+    steps, is_over = tmp_path / "steps", threading.Event()
+
+    def pay():
+        while not is_over.wait(0.01):
+            card = "pm_card_visa_chargeDeclined" if steps.exists() else "pm_card_visa"
+            form = {"amount": 1000, "currency": "usd", "payment_method": card, "confirm": "true"}
+            with suppress(OSError, HTTPException):
+                demo.post("/v1/payment_intents", form)
+
+    shop = threading.Thread(target=pay)
+    shop.start()
+    try:
+        limits = ["--max-slowdown", 250, "--max-errors", 100, "--observe", 4]
+        told = refused(1, *upgrade(restart(binary(), "new")), *limits)
+    finally:
+        is_over.set()
+        shop.join()
+    assert "payments failed; at most" in told
 
 
 def test_a_third_release_and_an_older_one_are_refused(new_demo, tmp_path, monkeypatch):

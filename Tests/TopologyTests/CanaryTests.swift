@@ -93,6 +93,15 @@ private struct Market {
         #expect(count <= seeds.count / 100)
     }
 
+    @Test("no number of reads hides payments that fail") func unservedPayments() {
+        var present = RequestTally()
+        for _ in 0..<10_000 { present.add(.answered) }
+        for _ in 0..<30 { present.add(.unserved(.zero)) }
+        let past = RequestTally(succeeded: 90, of: 100)
+        #expect(present.failures(beyond: past, points: 10)?.count == 30)
+        #expect(RequestTally(succeeded: 24, of: 30).failures(beyond: past, points: 10) == nil)
+    }
+
     @Test("an outage that meets all shards is not blamed on the canary") func sharedOutage() {
         for harm in [Market.Harm(declines: 1), .init(errors: 0.3), .init(delay: .seconds(5))] {
             for seed in seeds.prefix(10) {

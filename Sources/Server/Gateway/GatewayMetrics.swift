@@ -3,11 +3,13 @@ import Links
 package import Payments
 package import Primitives
 public import Telemetry
+import Topology
 
 /// The gateway's metrics.
 public final class GatewayMetrics: Sendable {
     let registry: MetricRegistry
     let links: LinkMetrics
+    private let payments: MetricRegistry.Counter
     private let events: MetricRegistry.Counter
     private let attempts: MetricRegistry.Counter
     private let rulings: MetricRegistry.Counter
@@ -29,6 +31,13 @@ public final class GatewayMetrics: Sendable {
         self.registry = registry
         self.tracer = tracer
         links = LinkMetrics(registry)
+        payments = registry.counter(
+            "sunny_payments_total", "Requests to pay at this node, without replays.",
+            labels: "mode", "outcome")
+        // A series that appears with its first failure has no rate yet.
+        for mode in ["live", "test"] {
+            for outcome in ["succeeded", "declined", "failed"] { payments.add(0, mode, outcome) }
+        }
         events = registry.counter(
             "sunny_payment_events_total", "Committed events of payments.", labels: "event")
         attempts = registry.counter(
@@ -71,6 +80,16 @@ public final class GatewayMetrics: Sendable {
     package func clearing(of group: GroupID, breakCount: Int, obstacleCount: Int) {
         breaks.set(Int64(breakCount), "\(group.rawValue)")
         obstacles.set(Int64(obstacleCount), "\(group.rawValue)")
+    }
+
+    func count(_ result: RequestResult, isLive: Bool) {
+        let mode = isLive ? "live" : "test"
+        switch result {
+        case .approved: payments.add(1, mode, "succeeded")
+        case .declined: payments.add(1, mode, "declined")
+        case .unserved: payments.add(1, mode, "failed")
+        case .answered, .failed: break
+        }
     }
 
     func deferralRefused(by bound: String) { refusedDeferrals.add(1, bound) }

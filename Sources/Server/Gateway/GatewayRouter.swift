@@ -29,6 +29,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     package nonisolated let node: ClusterNode
     package nonisolated let shards: ShardDirectory
     package nonisolated let survey: ShardSurvey
+    private let metrics: GatewayMetrics
     private let histories: CardExchange
     private let makeShard: @Sendable (Replica<GatewayMachine>) -> MerchantShard
     private var isStarted = false
@@ -61,6 +62,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         self.loop = loop
         self.node = node
         identities = options.identities
+        self.metrics = metrics
         let shards = ShardDirectory(node, cards: cards)
         self.shards = shards
         let parts = LinkParts(
@@ -243,10 +245,10 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
                 await shard.routeToLeader(request, mayBeDone: mayBeDone)
             }
         }
-        if let begun {
-            let result = RequestResult(reply, to: request.command, after: loop.now - begun)
-            note(result, at: shard, isLive: request.isLive)
-        }
+        let time = begun.map { loop.now - $0 } ?? .zero
+        let result = RequestResult(reply, to: request.command, after: time)
+        metrics.count(result, isLive: request.isLive)
+        if begun != nil { note(result, at: shard, isLive: request.isLive) }
         return reply
     }
 

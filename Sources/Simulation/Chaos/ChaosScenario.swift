@@ -186,7 +186,7 @@ public enum ChaosProbe: String, CaseIterable, Sendable {
     case answered
     /// The share of requests with a definite answer within a second, in per cent.
     case prompt
-    /// The same without payments that failed although their card is good: the availability.
+    /// The share of customers whose payment has its right outcome within a second: availability.
     case served
     /// The time within which half of the answers came, in milliseconds.
     case median

@@ -43,7 +43,7 @@ extension ChaosProbe {
         switch self {
         case .answered: "requests with a definite answer"
         case .prompt: "requests answered within a second"
-        case .served: "requests served within a second"
+        case .served: "payments served within a second"
         case .median: "half of the answers come within"
         case .p99: "99 of 100 answers come within"
         }
@@ -120,7 +120,7 @@ extension ChaosScenario {
         lines += hypothesis.map { "  \($0.words)" }
         if boundsRecovery {
             lines.append(
-                "  requests are answered promptly again \(ChaosText.time(recovery)) after the "
+                "  customers are served again \(ChaosText.time(recovery)) after the "
                     + "end of each fault")
         }
         for abort in aborts {

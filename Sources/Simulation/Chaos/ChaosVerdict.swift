@@ -62,7 +62,7 @@ public struct ChaosVerdict: Encodable, Sendable {
         public let endMilliseconds: Int64?
         /// Nil for a fault that did not take effect.
         public let evidence: String?
-        /// How long requests were slow or unanswered from the beginning on.
+        /// How long requests were slow, or payments failed, from the beginning on.
         public let recoveryMilliseconds: Int64?
     }
 
@@ -70,6 +70,8 @@ public struct ChaosVerdict: Encodable, Sendable {
     public struct Second: Encodable, Sendable {
         public let requests: Int
         public let prompt: Int
+        /// The customers that came, and those of them that were served.
+        public let payments: Int
         public let served: Int
         /// Tries without a definite answer, and payments that failed with a good card.
         public let errors: Int
@@ -98,7 +100,7 @@ public struct ChaosVerdict: Encodable, Sendable {
     public let abortReason: String?
     public let payments: Int
     public let requests: Int
-    /// The share of requests that were served within a second, in per cent.
+    /// The share of payments that were served within a second, in per cent.
     public let availability: Double?
     public let p99Milliseconds: Int?
     public let durationMilliseconds: Int64
@@ -208,7 +210,7 @@ public struct ChaosVerdict: Encodable, Sendable {
                 || seen.traffic.hasRequests(from: end + took, until: phases.end)
             figures.append(
                 Figure(
-                    what: "\(step.name): answers come promptly again within "
+                    what: "\(step.name): customers are served again within "
                         + ChaosText.time(scenario.recovery),
                     value: isKnown ? ChaosText.time(took) : nil,
                     isKept: isKnown && took <= scenario.recovery))
@@ -240,6 +242,7 @@ public struct ChaosVerdict: Encodable, Sendable {
             return Second(
                 requests: requests.count,
                 prompt: requests.count(where: \.isPrompt),
+                payments: requests.count(where: \.isPayment),
                 served: requests.count(where: \.isServed),
                 errors: requests.reduce(0) { $0 + $1.errorCount + ($1.isFailed ? 1 : 0) },
                 medianMilliseconds: percentile(50), p99Milliseconds: percentile(99))

@@ -4,15 +4,17 @@ import Primitives
 public struct TrafficLog: Sendable {
     public struct Request: Sendable {
         public let begun: Duration
+        /// Whether it is the one for which its customer has come, and no poll, replay or later step.
+        public let isPayment: Bool
         /// Nil until a definite answer came, of whichever try.
         public internal(set) var latency: Duration?
-        /// Whether the answer was a failed payment although the card is good.
+        /// Whether a payment was answered without its right outcome.
         public internal(set) var isFailed = false
         /// Tries that ended with 409, 429, 503 or a broken connection.
         public internal(set) var errorCount = 0
 
         var isPrompt: Bool { latency.map { $0 <= TrafficLog.promptly } ?? false }
-        var isServed: Bool { isPrompt && !isFailed }
+        var isServed: Bool { isPayment && isPrompt && !isFailed }
     }
 
     /// In the order of their beginnings.
@@ -28,8 +30,8 @@ public struct TrafficLog: Sendable {
     public var count: Int { requests.count }
 
     /// Notes a request; returns its number.
-    public mutating func begin(at time: Duration) -> Int {
-        requests.append(Request(begun: time, latency: nil))
+    public mutating func begin(at time: Duration, isPayment: Bool = true) -> Int {
+        requests.append(Request(begun: time, isPayment: isPayment, latency: nil))
         return requests.count - 1
     }
 
@@ -74,7 +76,7 @@ public struct TrafficLog: Sendable {
     public func figure(
         _ probe: ChaosProbe, in ranges: [Range<Duration>], at now: Duration
     ) -> Double? {
-        let made = requests(in: ranges)
+        let made = requests(in: ranges).filter { $0.isPayment || probe != .served }
         guard !made.isEmpty else { return nil }
         func share(_ isGood: (Request) -> Bool) -> Double {
             Double(made.count(where: isGood)) * 100 / Double(made.count)
@@ -93,13 +95,23 @@ public struct TrafficLog: Sendable {
         }
     }
 
-    /// How long after a moment requests were still slow or unanswered: the end of the last bad
-    /// quarter of a second before `end`; zero if there was none.
+    /// How long after a moment requests were still slow, or payments failed: the end of the last
+    /// bad quarter of a second before `end`; zero if there was none.
     public func recovery(since begin: Duration, until end: Duration) -> Duration {
         let slice = Duration.milliseconds(250)
-        guard let last = lastSlow(in: place(of: begin)..<max(place(of: begin), place(of: end)))
-        else { return .zero }
-        return slice * Int((last.begun - begin) / slice + 1)
+        let places = place(of: begin)..<max(place(of: begin), place(of: end))
+        let times = [lastSlow(in: places), lastFailed(in: places)].compactMap { $0?.begun }
+        guard let last = times.max() else { return .zero }
+        return slice * Int((last - begin) / slice + 1)
+    }
+
+    /// The last failed payment that is not alone: another of the four before it has failed.
+    /// Quick declines and the polls beside them must not pass for a recovery.
+    private func lastFailed(in places: Range<Int>) -> Request? {
+        let payments = requests[places].filter(\.isPayment)
+        return payments.indices.last { place in
+            payments[place].isFailed && payments[..<place].suffix(4).contains(where: \.isFailed)
+        }.map { payments[$0] }
     }
 
     /// The last slow request that is not alone: of those that were begun within half a second of

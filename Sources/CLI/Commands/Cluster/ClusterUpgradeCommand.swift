@@ -10,7 +10,7 @@ struct ClusterUpgradeCommand: ParsableCommand {
         abstract: "Run a rolling upgrade to this release, with automatic rollback.",
         discussion: """
             EXAMPLE:
-              sunny cluster upgrade --install './install 0.4.0' --revert './install 0.3.0'
+              sunny cluster upgrade --install './install 0.5.0' --revert './install 0.4.0'
               sunny cluster upgrade --confirm
 
             Run this command with the new release's sunny. It runs your --install or --revert \
@@ -36,6 +36,7 @@ struct ClusterUpgradeCommand: ParsableCommand {
         let state: String
         let version: UInt16
         let reason: String?
+        let warning: String?
     }
 
     func validate() throws {
@@ -68,11 +69,15 @@ struct ClusterUpgradeCommand: ParsableCommand {
             return try tell("reverted", "all nodes are rolled back")
         }
         try checkVersions(page)
-        guard let reason = try upgrade.run(install, revert: revert!) else {
-            return try tell("held", "all nodes are upgraded; end it with --confirm or --abort")
+        switch try upgrade.run(install, revert: revert!) {
+        case .upgraded(let warning):
+            try tell(
+                "held", "all nodes are upgraded; end it with --confirm or --abort", warning: warning
+            )
+        case .reverted(let reason):
+            try tell("reverted", "the upgrade was rolled back: \(reason)", reason: reason)
+            throw ExitCode(ExitStatus.failed.rawValue)
         }
-        try tell("reverted", "the upgrade was rolled back: \(reason)", reason: reason)
-        throw ExitCode(ExitStatus.failed.rawValue)
     }
 
     /// At most two releases run together.
@@ -90,12 +95,14 @@ struct ClusterUpgradeCommand: ParsableCommand {
         }
     }
 
-    private func tell(_ state: String, _ text: String, reason: String? = nil) throws {
+    private func tell(
+        _ state: String, _ text: String, reason: String? = nil, warning: String? = nil
+    ) throws {
         let version =
             confirm ? SupportedVersions.current.newest.rawValue : try node.page().version ?? 1
         output.tell(
-            Report(state: state, version: version, reason: reason),
-            "\(text)\nthe cluster works in version \(version)")
+            Report(state: state, version: version, reason: reason, warning: warning),
+            "\(text)\nthe cluster works in version \(version)", warning: warning)
     }
 }
 
@@ -106,6 +113,8 @@ struct UpgradeLimits: ParsableArguments {
     var timeout = DurationArgument.minutes(10)
     @Option(help: "Roll back if a node's error rate rises by more percentage points than this.")
     var maxErrors: UInt8 = 1
+    @Option(help: "Roll back if the share of successful payments falls by more points than this.")
+    var maxDeclines: UInt8 = 10
     @Option(
         help:
             "Roll back if a node's p99 latency grows by more than this factor, and exceeds 250 ms.")

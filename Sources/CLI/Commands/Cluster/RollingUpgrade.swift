@@ -24,8 +24,12 @@ struct RollingUpgrade {
         cluster.members.filter { $0.link == .own } + cluster.members.filter { $0.link != .own }
     }
 
-    /// The reason why it went back; nil when all nodes are upgraded.
-    func run(_ install: String, revert command: String) throws -> String? {
+    enum Outcome {
+        case upgraded(warning: String?)
+        case reverted(reason: String)
+    }
+
+    func run(_ install: String, revert command: String) throws -> Outcome {
         if let reason = settle() {
             throw CommandFailure(
                 .tryAgain, "the cluster is not healthy: \(reason)",
@@ -33,20 +37,23 @@ struct RollingUpgrade {
         }
         output.tellProgress("watching the requests for \(limits.observe)")
         let usual = watch()
+        var payments = PaymentWatch(usual: Array(usual.values), points: limits.maxDeclines)
+        func watchedHarm() -> String? {
+            let present = watch()
+            return harm(in: present, against: usual) ?? payments.harm(in: Array(present.values))
+        }
         try node.setUpgradeHold(true)
         for (place, member) in order.enumerated() {
             output.tellProgress("upgrading \(member.name)")
-            guard
-                let harm = upgrade(member, by: install) ?? harm(in: watch(), against: usual)
-                    ?? settle()
+            guard let harm = upgrade(member, by: install) ?? watchedHarm() ?? settle()
             else { continue }
             output.tellProgress("rolling back: \(harm)")
             // An interrupted run may have got further.
             try revert(
                 (cluster.isUpgrading ? order[(place + 1)...] : []) + order[...place], by: command)
-            return harm
+            return .reverted(reason: harm)
         }
-        return nil
+        return .upgraded(warning: payments.shortage)
     }
 
     /// The hold stays if a node does not come back.

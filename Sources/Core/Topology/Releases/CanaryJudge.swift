@@ -120,10 +120,9 @@ extension CanaryFigures {
     fileprivate func verdict(_ limits: CanaryLimits) -> CanaryVerdict? {
         let errors = excess(limits.errorPoints) { Share(bad: $0.errorCount, of: $0.requestCount) }
         if let errors { return .errors(errors) }
-        let declines = excess(limits.declinePoints, strangers: 0.5) {
-            Share(bad: $0.declineCount, of: $0.paymentCount)
+        if let declines = failedPayments(beyond: limits.declinePoints) {
+            return .declines(declines)
         }
-        if let declines { return .declines(declines) }
         let known = [canaryBefore, rest].filter { $0.paymentCount >= CanaryJudge.sampleCountMin }
         guard let usual = known.compactMap(\.p90Milliseconds).max() else { return nil }
         let bound = max(Self.harmlessMilliseconds, usual * Int(limits.slowdown))
@@ -131,6 +130,10 @@ extension CanaryFigures {
             Share(bad: $0.slowCount(from: bound), of: $0.paymentCount)
         }
         return slow.map { .latency($0, milliseconds: bound) }
+    }
+
+    fileprivate func failedPayments(beyond points: UInt8) -> CanaryVerdict.Excess? {
+        excess(points, strangers: 0.5) { Share(bad: $0.declineCount, of: $0.paymentCount) }
     }
 
     /// - Parameter strangers: the factor on the share of other merchants.
@@ -156,6 +159,18 @@ extension CanaryFigures {
         guard own.bound(0) < lowest - Double(points) / 100 else { return nil }
         let usual = Int((1 - lowest) * Double(own.total))
         return CanaryVerdict.Excess(count: own.bad, total: own.total, expected: max(0, usual))
+    }
+}
+
+extension RequestTally {
+    /// Whether it has enough payments to be judged, or to be a reference.
+    public var hasEnoughPayments: Bool { paymentCount >= CanaryJudge.sampleCountMin }
+
+    /// The canary's verdict on payments, for a change that leaves no shards to compare with.
+    public func failures(beyond past: RequestTally, points: UInt8) -> CanaryVerdict.Excess? {
+        var figures = CanaryFigures()
+        (figures.canary, figures.canaryBefore) = (self, past)
+        return figures.failedPayments(beyond: points)
     }
 }
 

@@ -8,9 +8,11 @@ public enum RequestResult: Hashable, Sendable {
     /// Of a request to pay, with its duration.
     case approved(Duration)
     case declined(Duration)
+    /// It has failed, or has no outcome yet, without a decision of the issuer or of a rule.
+    case unserved(Duration)
     /// Any other request that was answered.
     case answered
-    /// The gateway could not answer.
+    /// Any other request that the gateway could not answer.
     case failed
 }
 
@@ -27,6 +29,11 @@ public struct RequestTally: Hashable, Sendable {
 
     public init() {}
 
+    /// Payments of unknown durations.
+    public init(succeeded: Int, of total: Int) {
+        (counts[0], counts[2], counts[Self.firstBucket]) = (total, max(0, total - succeeded), total)
+    }
+
     public var requestCount: Int { counts[0] }
     public var errorCount: Int { counts[1] }
     public var declineCount: Int { counts[2] }
@@ -37,8 +44,10 @@ public struct RequestTally: Hashable, Sendable {
         switch result {
         case .answered: break
         case .failed: counts[1] += 1
-        case .approved(let time), .declined(let time):
-            if case .declined = result { counts[2] += 1 }
+        case .approved(let time), .declined(let time), .unserved(let time):
+            // Among the payments too, where no number of reads can hide it.
+            if case .unserved = result { counts[1] += 1 }
+            if result != .approved(time) { counts[2] += 1 }
             let bucket = Int64.bitWidth - max(0, time.wholeMilliseconds).leadingZeroBitCount
             counts[Self.firstBucket + min(bucket, Self.bucketCount - 1)] += 1
         }

@@ -12,8 +12,14 @@ extension RequestResult {
             }
         switch reply {
         case .failure(.cardBlocked): self = .declined(time)
-        case .failure(let failure): self.init(failure)
+        case .failure(let failure):
+            let result = Self(failure)
+            self = isPayment && result == .failed ? .unserved(time) : result
         case .outcome(_, let replayOf) where !isPayment || replayOf != nil: self = .answered
+        case .outcome(.refused(.noLinkAvailable, _?), _): self = .unserved(time)
+        case .outcome(.declined(let payment, _), _) where payment.lacksAnswer,
+            .outcome(.payment(let payment), _) where payment.lacksAnswer:
+            self = .unserved(time)
         case .outcome(.declined, _), .outcome(.refused, _): self = .declined(time)
         case .outcome: self = .approved(time)
         }
@@ -28,6 +34,19 @@ extension RequestResult {
         case .unavailable, .overloaded, .vaultUnavailable, .lockTimeout, .closed: self = .failed
         // The caller's own doing.
         default: self = .answered
+        }
+    }
+}
+
+extension Payment {
+    /// Whether its last attempt has not reached an issuer, or not been answered.
+    fileprivate var lacksAnswer: Bool {
+        guard let attempt = attempts.last, attempt.hold == nil, !attempt.isBlocked, !isDeferred
+        else { return false }
+        switch attempt.state {
+        case .reversing(.blocked), .reversed(.blocked): return false
+        case .pending, .notSent, .reversing, .reversed: return true
+        case .accepted, .authorized, .captured, .declined, .voided: return false
         }
     }
 }

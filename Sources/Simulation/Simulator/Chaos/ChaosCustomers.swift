@@ -72,12 +72,15 @@ final class ChaosCustomers: ChaosTraffic {
 
     private func pay(at merchant: ClientRecorder) {
         let sender = makeSender("c", merchant)
-        var request = 0
+        var (request, count) = (0, 0)
         sender.onProgress = { [unowned self] progress in
             switch progress {
-            case .begun: request = traffic.begin(at: now)
+            case .begun:
+                count += 1
+                request = traffic.begin(at: now, isPayment: count == 1)
             case .error: traffic.noteError(of: request)
-            case .answered(let isFailed): traffic.end(request, at: now, isFailed: isFailed)
+            case .answered(let response, let sent):
+                traffic.end(request, at: now, isFailed: count == 1 && !Self.isRight(response, sent))
             }
         }
         sender.copyCount = { [unowned self] in
@@ -91,6 +94,16 @@ final class ChaosCustomers: ChaosTraffic {
         clients.append(client)
         traffic.paymentCount += 1
         client.start()
+    }
+
+    /// Whether a good card is approved, or a bad one declined by its issuer.
+    private static func isRight(_ response: APIResponse, _ request: ClientRequest) -> Bool {
+        let json = JSONText(response.body)
+        guard request.hasBadCard else {
+            return ["succeeded", "requires_capture"].contains(json?["status"]?.text)
+        }
+        let code = json?["error"]?["decline_code"]?.text
+        return code != nil && code != "processing_error" && code != "issuer_not_available"
     }
 
     /// Ends the load. One more customer tries until a payment succeeds: the mended cluster has to

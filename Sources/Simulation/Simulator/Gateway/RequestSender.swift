@@ -35,8 +35,7 @@ package final class RequestSender {
         case begun
         /// A try has ended without a definite answer.
         case error
-        /// `isFailed`: a payment has failed although its card is good.
-        case answered(isFailed: Bool)
+        case answered(APIResponse, to: ClientRequest)
     }
 
     /// A request that has no answer yet.
@@ -180,9 +179,7 @@ package final class RequestSender {
         guard let sending = current else { return }
         attempt += 1
         current = nil
-        if let response {
-            onProgress?(.answered(isFailed: response.status == 402 && !sending.request.hasBadCard))
-        }
+        if let response { onProgress?(.answered(response, to: sending.request)) }
         sending.completed(response)
     }
 
