@@ -10,7 +10,7 @@ enum RunningNodes {
     private static let jobCount = 8
     private static let nodePages = ["safeguards", "setup"]
     /// These describe the whole cluster, as each named node sees it.
-    private static let clusterPages = ["links", "backups", "release"]
+    private static let clusterPages = ["links", "backups", "release", "work"]
 
     /// Asks each member at its own address if that is given, and otherwise through the others.
     ///

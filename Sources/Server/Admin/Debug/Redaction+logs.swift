@@ -7,15 +7,15 @@ extension Redaction {
         difference due endpoint entries_from_disk for from groups kind leader limit link mechanism
         member merchant missing_bytes node nodes not_logged pack payment payment_method peer region
         requests response_code route segments service shard shards signal source state step through
-        total_bytes trouble valid_until version work
+        total_bytes trouble unreachable valid_until version work
         """)
 
-    /// The beginnings of the messages whose `reason` is kept. Other reasons may quote a bank's
-    /// file, or a merchant's query.
+    /// The beginnings of the messages whose `reason` and `to` are kept. In others these may quote a
+    /// bank's file or a merchant's query, or name an operator.
     private static let messagesWithOwnReason = [
         "acquirer link", "backup", "canary", "certificate", "key not", "keyring", "listener",
         "log not archived", "member", "not ready", "notification", "old work", "peer", "shard",
-        "snapshot", "vault", "waiting for admission",
+        "snapshot", "vault", "waiting for admission", "cluster version", "counterpart",
     ]
 
     private static let levels = names("trace debug info notice warning error critical")
@@ -55,7 +55,9 @@ extension Redaction {
         var text = "\(time) \(level) " + scrub("\(process): \(message)")
         for field in line.members
         where !["time", "level", "process", "message"].contains(field.name) {
-            let isKept = logFields.contains(field.name) || field.name == "reason" && hasOwnReason
+            let isKept =
+                logFields.contains(field.name)
+                || hasOwnReason && ["reason", "to"].contains(field.name)
             text += " \(scrub(field.name))=\(isKept ? scrub(field.value.text ?? "") : mask)"
         }
         return text

@@ -20,6 +20,7 @@ package enum Redaction {
         outcome owner phase custody.place reasons region replicas role session set slots source
         stage standing step survive to topology_leader trouble unfit use vault verdict.reason
         versions zone certificates.name figures.name flags.name links.name members.name nodes.name
+        work.name work.state
         """)
 
     private static let configurationKeys = names(
