@@ -32,6 +32,7 @@ enum TrapReporter {
 
     private static func finish(report: Int32, isFailedCheck: Bool) {
         guard let node = process.withLock({ $0 }) else { return }
+        defer { StandardError.flush() }
         let keeper = node.node.aside
         let work = node.loop.isCurrent ? keeper.onLoop { $0.setAsideTrappedWork() } : nil
         let line = "\nwork            \(work ?? "unnamed")\n"

@@ -544,6 +544,11 @@ package actor DeliveryService: DeliveryRole {
 
     package func flush() async {
         isCommitDue = false
+        guard
+            let mark = shard.work.beginUnlessHeld(
+                .job("webhook progress in shard", shard.group.rawValue))
+        else { return }
+        defer { mark.end() }
         var rest = outboxes.filter { $0.value.isChanged }.keys.sorted()[...]
         while !rest.isEmpty, !shard.hasEnded {
             // Read for each entry, as another flush may have committed newer progress meanwhile.

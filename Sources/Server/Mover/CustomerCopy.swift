@@ -21,8 +21,8 @@ struct CustomerCopy: Sendable {
 
     /// The members that a list of customers has to expand.
     static let expansions = ["subscriptions", "tax_ids", "invoice_credit_balance"]
-    /// Leaves room in an entry of 1 MiB for the customer itself.
-    private static let entryByteCountMax = 896 << 10
+    /// Leaves room in an entry of 1 MiB for the facts that the shard adds.
+    private static let entryByteCountMax = 960 << 10
 
     init(_ source: Source, catalog: CatalogCopy? = nil) {
         (self.source, self.catalog) = (source, catalog ?? CatalogCopy(source))
@@ -279,7 +279,7 @@ struct CustomerCopy: Sendable {
         do { billed = await desk.facts(of: try await desk.decide(.move(move))) } catch {
             throw Stay(.unsupported, error.param)
         }
-        let sizes = mirror.subscriptions.map(\.encoded.count) + records.map(\.encoded.count)
+        let sizes = billed.map(\.encoded.count) + records.map(\.encoded.count)
         guard sizes.reduce(0, +) <= Self.entryByteCountMax else { throw Stay(.tooLarge) }
         return billed + records.map { .recordChanged($0, told: nil) }
     }

@@ -130,7 +130,8 @@ package actor MoverService: MoverRole {
 
     private func drive(_ owner: MerchantMode) async {
         var (copy, failureCount) = (CopyRun?.none, 0)
-        while !shard.hasEnded, let move: Move = await shard.replica.stored(owner.moveID.stem),
+        while !shard.hasEnded, await shard.untilReleased(.job("move of", owner.merchant)),
+            let move: Move = await shard.replica.stored(owner.moveID.stem),
             move.run.state == .running
         {
             let source = source(of: move)

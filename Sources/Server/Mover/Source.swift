@@ -211,15 +211,18 @@ private actor Batch<Item: Sendable>: LoopActor {
     func run(workerCount: Int, in shard: ShardGateway) async -> Result<Tally, SourceFault> {
         takerCount = min(workerCount, items.count)
         if takerCount > 0 {
+            let job = shard.work.presentWork
             await loop.suspend { resumption in
                 waiting = resumption
-                for _ in 0..<takerCount { Task { await self.take(shard) } }
+                for _ in 0..<takerCount { Task { await self.take(shard, for: job) } }
             }
         }
         return fault.map { .failure($0) } ?? .success(tally)
     }
 
-    private func take(_ shard: ShardGateway) async {
+    private func take(_ shard: ShardGateway, for job: Work?) async {
+        let mark = job.map(shard.work.begin)
+        defer { mark?.end() }
         while fault == nil, let item = items.popFirst() {
             do {
                 let done = try await work(item)

@@ -99,6 +99,10 @@ package actor SetupService: SetupRole {
     }
 
     private func poll(_ id: SetupIntentID, _ number: Int, after pause: Duration) async {
+        guard let mark = shard.work.beginUnlessHeld(.timer(.setupIntent, id.stem, nil)) else {
+            return
+        }
+        defer { mark.end() }
         guard await shard.untilArchiveIsRead() else { return }
         await SetupWatch(shard: shard, id: id).ask(.lookUp)
         guard polls[id]?.number == number else { return }

@@ -126,7 +126,8 @@ extension Treasury {
                 if plan.schedule != .manual, plan.account(for: purse.currency) == nil {
                     stuck.insert(purse.list)
                 }
-                guard plan.schedule.isDue(after: last, through: today) else { return }
+                let visited = treasury.lastVisit(of: purse, by: last)
+                guard plan.schedule.isDue(after: visited, through: today) else { return }
                 await treasury.inLane { await $0.payOut(purse) }
             }
             if bank.isLive {
@@ -139,6 +140,17 @@ extension Treasury {
             cursor.payoutDay = today
             await treasury.store([.cursor(cursor)])
         }
+    }
+
+    /// The day of the last run, unless that has passed the purse over: a payout whose day fell into
+    /// a pause, or that was set aside, is made up for.
+    private func lastVisit(of purse: Purse, by last: CivilDay) -> CivilDay {
+        let lead = purse.owner.isLive ? 0 : shard.clock.testLead
+        let names = [Work.payouts(of: purse.owner).name, .timers(of: purse.owner.merchant)]
+        guard let released = names.compactMap(shard.work.list.releaseTime).max(),
+            CivilDay(released.advanced(byMilliseconds: lead)) >= last
+        else { return last }
+        return purse.paidOn ?? last.advanced(by: -31)
     }
 
     private func hasWaitedForFiles(of bank: ClearingSource, _ today: CivilDay) async -> Bool {

@@ -60,9 +60,10 @@ export function RunPlot({ verdict }: { verdict: Verdict }): JSX.Element {
     to: (leaders[place + 1]?.since_milliseconds ?? Infinity) / 1000,
     text: node,
   }));
-  const most = Math.max(1, ...seconds.map(({ requests }) => requests));
+  const came = ({ payments, requests }: Second): number => payments ?? requests;
+  const most = Math.max(1, ...seconds.map(came));
   const slowest = Math.max(1, ...seconds.map(({ p99_milliseconds }) => p99_milliseconds ?? 0));
-  const late = seconds.reduce((sum, { requests, served }) => sum + requests - served, 0);
+  const late = seconds.reduce((sum, one) => sum + came(one) - one.served, 0);
   const area = (top: number, label: string, paths: ReactNode): JSX.Element => (
     <svg
       viewBox={`0 ${-top} ${end} ${top}`}
@@ -85,13 +86,13 @@ export function RunPlot({ verdict }: { verdict: Verdict }): JSX.Element {
           </Lane>
         ))}
         <Lane label="Leader"><Spans spans={terms} end={end} kind="tone-info" /></Lane>
-        <Lane label="Requests" scale={`up to ${most}/s`}>
-          {area(most, `Requests in each second: ${late} were slow or failed.`, (
+        <Lane label="Payments" scale={`up to ${most}/s`}>
+          {area(most, `Payments in each second: ${late} were slow or failed.`, (
             <>
               <path className="plot-bar colour-2" d={bars(seconds, ({ served }) => [0, served])} />
               <path
                 className="plot-bar colour-bad"
-                d={bars(seconds, ({ requests, served }) => [served, requests - served])}
+                d={bars(seconds, (one) => [one.served, came(one) - one.served])}
               />
             </>
           ))}

@@ -268,6 +268,8 @@ export interface Step {
 
 export interface Second {
   requests: number;
+  /** Reports up to 0.4.0 lack it, and count every request as served or not. */
+  payments?: number;
   served: number;
   errors: number;
   median_milliseconds?: number;

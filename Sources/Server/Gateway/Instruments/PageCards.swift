@@ -32,8 +32,11 @@ actor PageCards: LoopActor {
             !operation.hasHold, told.card?.stored == nil,
             shard.host.clusterVersion.supports(.cardReferences)
         else { return told }
+        let caller = shard.work.presentWork
         let reading = await BoundedWait(loop: loop).value(atMost: Self.patience) {
-            await Self.find(operation, in: shard)
+            let mark = caller.map(shard.work.begin)
+            defer { mark?.end() }
+            return await Self.find(operation, in: shard)
         }
         guard case .found(let card)? = reading else { return told }
         var facts = told
@@ -47,7 +50,9 @@ actor PageCards: LoopActor {
         guard payment.attemptSeekingCard != nil, searching.insert(payment.id).inserted else {
             return
         }
-        Task { await self.search(payment.id, in: shard) }
+        Task {
+            await shard.run(.watch(of: payment.id)) { await self.search(payment.id, in: shard) }
+        }
     }
 
     private func search(_ id: PaymentID, in shard: ShardGateway) async {

@@ -135,7 +135,11 @@ struct ProcessorWatch {
         // The command keeps half of its caller's time.
         let patience = min(shard.options.advicePatience, (deadline - loop.now) / 2)
         guard patience > .zero else { return }
-        await BoundedWait(loop: loop).run(atMost: patience) { await ask(.lookUp, about: number) }
+        await BoundedWait(loop: loop).run(atMost: patience) {
+            guard let mark = shard.work.beginUnlessHeld(.watch(of: id)) else { return }
+            defer { mark.end() }
+            await ask(.lookUp, about: number)
+        }
     }
 
     private func lookUp(_ operation: LinkOperation, _ number: Int) async -> Bool {

@@ -6,10 +6,14 @@ extension TransactionActor {
     /// Takes up work that was open in the log at the start of the term: a request without a result
     /// has an unknown outcome, and an effect may have been sent.
     func recover(_ found: Payment) async {
-        guard !shard.work.holds(.payment(found)) else { return awaitRelease(of: found) }
-        let mark = shard.work.begin(.payment(found))
-        defer { mark.end() }
         markSent(found)
+        guard let mark = beginWork(on: found) else { return }
+        defer { mark.end() }
+        if shard.work.isPresentWorkHeld, !found.pendingRequests.isEmpty || found.nextEffect != nil {
+            // It gets a row and a break of its own.
+            shard.work.fail("other payments of its merchant have trapped")
+            return awaitRelease(of: found)
+        }
         interruption = Interruption(foundIn: found)
         // The shard would not serve during one commit after the other.
         for request in found.pendingRequests {
@@ -25,11 +29,16 @@ extension TransactionActor {
         ProcessorWatch(shard: shard, id: id).start(payment)
     }
 
+    func approvedLate(_ request: AcquirerRequest) async {
+        await advance(.approvedLate(request))
+        if awaitsRelease, !heldApprovals.contains(request) { heldApprovals.append(request) }
+    }
+
     /// Nil for a payment that is set aside. An answer that is dropped for that reason leaves its
     /// request unknown, as a crash does.
     func beginWork(on payment: Payment) -> WorkGuard.Mark? {
         let work = Work.payment(payment)
-        guard shard.work.isSetAside(work) else { return shard.work.begin(work) }
+        guard awaitsRelease || shard.work.isSetAside(work) else { return shard.work.begin(work) }
         awaitRelease(of: payment)
         return nil
     }
@@ -47,6 +56,10 @@ extension TransactionActor {
             let newest = await shard.replica.payment(id)
             awaitsRelease = false
             if let newest, !shard.hasEnded { await recover(newest) }
+            await endPatience()
+            let approvals = heldApprovals
+            heldApprovals = []
+            for request in approvals { await approvedLate(request) }
             await shard.passivate(self)
         }
     }

@@ -38,6 +38,8 @@ package actor TransactionActor: LoopActor {
     var isReturningSurpluses = false
     /// The payment is set aside, and is recovered once an operator releases it.
     var awaitsRelease = false
+    /// Late approvals that have come meanwhile.
+    var heldApprovals: [AcquirerRequest] = []
     /// A notice may start a fallback while the request before it still waits for its answer.
     var runningRequestCount = 0
     /// Whether the outbox is at a reversal.
@@ -81,7 +83,9 @@ package actor TransactionActor: LoopActor {
     // MARK: Commands
 
     func decideAndCommit(_ order: inout PaymentOrder) async -> CommandReply {
-        guard !shard.work.holds(.payment(id, order.owner)) else { return .failure(.unavailable) }
+        guard !awaitsRelease, !shard.work.holds(.payment(id, order.owner)) else {
+            return .failure(.unavailable)
+        }
         let arrived = loop.now
         if !enterLaneIfFree(), await !enterLane(mayRefuse: true) { return .failure(.overloaded) }
         timeline = order.timeline
@@ -323,6 +327,10 @@ package actor TransactionActor: LoopActor {
         guard let payment = await shard.replica.payment(id),
             let index = pendingCommands.firstIndex(where: { $0.id == commandID })
         else { return }
+        // A key that no caller waits for stays in flight while its payment is set aside.
+        let mark = beginWork(on: payment)
+        defer { mark?.end() }
+        guard mark != nil || pendingCommands[index].hasCaller else { return }
         let pending = pendingCommands.remove(at: index)
         let reference = pending.awaited.reference(in: payment) ?? pending.awaited.provisional
         let facts = [ShardEvent.keyCompleted(pending.key, reference, payment: id)]
@@ -529,10 +537,6 @@ package actor TransactionActor: LoopActor {
     /// Expires the parts of the payment that are due.
     func expire() async {
         await advance(DeferralSteps(shard: shard).expiry(of: id))
-    }
-
-    func approvedLate(_ request: AcquirerRequest) async {
-        await advance(.approvedLate(request))
     }
 
     // MARK: The lane

@@ -62,7 +62,7 @@ package actor Screener: LoopActor {
     func begin(in shard: ShardGateway) {
         guard !hasEnded else { return }
         self.shard = shard
-        _ = Task { await readHistories() }
+        _ = Task { await shard.run(job: "card histories") { await readHistories() } }
     }
 
     func end() { (hasEnded, shard) = (true, nil) }
@@ -188,7 +188,10 @@ package actor Screener: LoopActor {
     private func loadProfiles(within patience: Duration?) async {
         if loadingSince == nil {
             loadingSince = loop.now
-            _ = Task { await readProfiles() }
+            _ = Task {
+                guard let shard else { return await readProfiles() }
+                await shard.run(job: "fraud profiles") { await readProfiles() }
+            }
         }
         while radar.profiles == nil, !hasEnded, let since = loadingSince,
             patience.map({ loop.now < since + $0 }) ?? true

@@ -17,7 +17,7 @@ extension ShardGateway {
     }
 
     /// False when the term ends during the wait.
-    nonisolated func untilReleased(_ piece: Work) async -> Bool {
+    package nonisolated func untilReleased(_ piece: Work) async -> Bool {
         while work.holds(piece) {
             await loop.sleep(for: WorkGuard.pause)
             if hasEnded { return false }

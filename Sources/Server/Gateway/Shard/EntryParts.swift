@@ -13,22 +13,45 @@ package struct EntryParts {
     /// Keeps a caller that retries at once from occupying the loop.
     private static let failurePause = Duration.milliseconds(100)
 
-    /// Commits the facts that stand alone first, and then the others together. The caller keeps its
-    /// lanes meanwhile. After a crash in between it decides again, and finds less to do.
+    /// The log and a restore's replay take an entry with so many bytes of records, and the facts
+    /// beside them.
+    private static let recordByteCountMax = 768 << 10
+    /// Fewer facts are not measured: all entries of a plain payment are among them.
+    private static let factCountMin = 6
+
+    static func areTooLarge(_ facts: [ShardEvent]) -> Bool {
+        guard facts.count >= factCountMin else { return false }
+        var byteCount = 0
+        return facts.contains { fact in
+            switch fact {
+            case .recordChanged, .recordTold: byteCount += fact.encoded.count
+            default: break
+            }
+            return byteCount > recordByteCountMax
+        }
+    }
+
+    /// Commits the facts that stand alone first, and then the others together; nil where that would
+    /// not help. The caller keeps its lanes meanwhile. After a crash in between it decides again,
+    /// and finds less to do.
     @inline(never)
-    func commit(oversized facts: [ShardEvent]) async -> Bool {
+    func commit(_ facts: [ShardEvent]) async -> Bool? {
         var (alone, together) = ([ShardEvent](), [ShardEvent]())
         for fact in facts {
             if await standsAlone(fact) { alone.append(fact) } else { together.append(fact) }
         }
-        guard !shard.hasEnded else { return false }
-        guard !alone.isEmpty, !together.isEmpty else {
-            let byteCount = facts.reduce(0) { $0 + $1.encoded.count }
-            shard.work.fail("its entry of \(byteCount >> 10) KiB is too large for the log")
-            await shard.loop.sleep(for: Self.failurePause)
-            return false
+        let byteCount = together.reduce(0) { $0 + $1.encoded.count }
+        guard !alone.isEmpty, byteCount < Self.recordByteCountMax + Self.byteCountMax else {
+            return nil
         }
         return await shard.proposeInParts(alone) ? shard.proposeCertainly(together) : false
+    }
+
+    /// Sets aside the work whose entry the log has refused for its size.
+    @inline(never)
+    func fail(_ facts: [ShardEvent]) async {
+        shard.work.fail("its entry of \(facts.count) facts is too large for the log")
+        await shard.loop.sleep(for: Self.failurePause)
     }
 
     private func standsAlone(_ fact: ShardEvent) async -> Bool {

@@ -80,8 +80,8 @@ package actor MerchantActor: LoopActor {
             if let reply = await reply(toRepeated: request, from: record) { return reply }
             guard reservations[claim.keyDigest] == nil else { return inUse(claim) }
         }
-        if request.isReplayOnly { return .failure(.nothingStored) }
         guard !shard.work.isPresentWorkHeld else { return .failure(.unavailable) }
+        if request.isReplayOnly { return .failure(.nothingStored) }
         reservations[claim.keyDigest] = claim.fingerprint
         defer { reservations[claim.keyDigest] = nil }
         if let fault = request.fault { await shard.faults.add(fault, for: request.requestID) }

@@ -46,7 +46,9 @@ extension Payment {
         switch attempt.state {
         case .reversing(.blocked), .reversed(.blocked): return false
         case .pending, .notSent, .reversing, .reversed: return true
-        case .accepted, .authorized, .captured, .declined, .voided: return false
+        case .declined(let decline):
+            return decline.reason == .issuerNotAvailable || decline.reason == .processingError
+        case .accepted, .authorized, .captured, .voided: return false
         }
     }
 }

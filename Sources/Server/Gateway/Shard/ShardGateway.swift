@@ -266,6 +266,9 @@ package actor ShardGateway: LoopActor {
     /// Commits and applies facts together; false when certainly nothing was committed.
     package func propose(_ events: [ShardEvent]) async -> Bool {
         defer { reserves.onLoop { $0.release(events) } }
+        if EntryParts.areTooLarge(events), let done = await EntryParts(shard: self).commit(events) {
+            return done
+        }
         guard !isOver else { return false }
         let entry = entry(events)
         switch await host.propose(entry.encoded, expectedTerm: term) {
@@ -282,7 +285,8 @@ package actor ShardGateway: LoopActor {
         case .refused(.overloaded):
             return false
         case .refused(.tooLarge):
-            return await EntryParts(shard: self).commit(oversized: events)
+            await EntryParts(shard: self).fail(events)
+            return false
         case .refused(.notServing), .refused(.staleTerm), .refused(.noRoom), .lost:
             isLosingLeadership = true
             return false
@@ -292,6 +296,9 @@ package actor ShardGateway: LoopActor {
     /// The same for facts that must not be lost: waits while the shard is overloaded.
     package func proposeCertainly(_ events: [ShardEvent]) async -> Bool {
         defer { reserves.onLoop { $0.release(events) } }
+        if EntryParts.areTooLarge(events), let done = await EntryParts(shard: self).commit(events) {
+            return done
+        }
         while true {
             guard !isOver else { return false }
             let entry = entry(events)
@@ -308,7 +315,8 @@ package actor ShardGateway: LoopActor {
                 // does not take it, this term continues, and no other leader would do this work.
                 await loop.sleep(for: .milliseconds(50))
             case .refused(.tooLarge):
-                return await EntryParts(shard: self).commit(oversized: events)
+                await EntryParts(shard: self).fail(events)
+                return false
             case .refused(.staleTerm), .lost:
                 return false
             }

@@ -143,7 +143,9 @@ public actor MerchantService {
     @inline(never)
     private func page(_ exchange: inout Exchange) async -> APIResponse? {
         guard let page = Page(exchange.request) else { return nil }
-        let mark = gateway.workGuard?.begin(.page(exchange.request.method, exchange.request.path))
+        let request = exchange.request
+        let mark = gateway.workGuard?.begin(
+            .page(request.path, query: request.query, bodyCount: request.body.count))
         defer { mark?.end() }
         guard gateway.workGuard?.isPresentWorkHeld != true else {
             return exchange.response(Answer(.unavailable))
@@ -268,7 +270,8 @@ public actor MerchantService {
         guard let workGuard = gateway.workGuard else { return nil }
         let work = Work.request(
             owner, route: route.template, path: exchange.request.path,
-            variant: exchange.headers.idempotencyKey ?? exchange.request.query)
+            variant: exchange.headers.idempotencyKey ?? exchange.request.query,
+            bodyCount: exchange.request.body.count)
         guard let mark = workGuard.beginUnlessHeld(work) else { throw .unavailable }
         return mark
     }

@@ -77,7 +77,8 @@ package actor AsideKeeper: LoopActor, AskHandler {
             "sunny_timer_pauses", "Merchants whose timers are paused, plus 1 for the whole node.",
             list.pauseCount + (pausesAll ? 1 : 0))
         found.report(
-            "sunny_work_defects_total", "Entries that were too large for the log.", defectCount)
+            "sunny_work_defects_total", "Work that a defect has stopped without a crash.",
+            defectCount)
     }
 
     // MARK: Traps and defects
@@ -106,7 +107,7 @@ package actor AsideKeeper: LoopActor, AskHandler {
         case nil, .request?, .command?:
             onNotice(.failed(work: failed.map { "\($0.name)" } ?? "unnamed", reason: reason))
         case let failed?:
-            guard !work.holds(failed) else { return }
+            guard !work.isSetAside(failed) else { return }
             let news = [entry(for: failed, .failed, reason)]
             work.list.put(news)
             _ = Task { await follow(news) }

@@ -61,6 +61,11 @@ package struct AsideList: Hashable, Sendable {
         byName[name]?.state ?? .released != .released
     }
 
+    /// Nil for work that is held, or never was.
+    package func releaseTime(of name: WorkName) -> Timestamp? {
+        byName[name].flatMap { $0.state == .released ? $0.since : nil }
+    }
+
     package func holdsFamily(of name: WorkName) -> Bool {
         counts[name.family, default: 0] >= Self.familyCountMax
     }

@@ -38,8 +38,8 @@ package enum MoneyPlace: Hashable, Sendable {
 /// A piece of work that a node is doing. Its name is made only after a trap, or while some work is
 /// set aside, so the cases on a payment's path allocate nothing.
 package enum Work: Sendable {
-    /// At the node that the client has reached.
-    case request(MerchantMode, route: String, path: String, variant: String)
+    /// At the node that the client has reached. A body may hold a card, so only its size counts.
+    case request(MerchantMode, route: String, path: String, variant: String, bodyCount: Int)
     /// At the shard's leader. Requests without an idempotency key have no fingerprint.
     case command(MerchantMode, kind: String, fingerprint: [UInt8])
     /// A payment's messages, their answers and its recovery.
@@ -48,10 +48,10 @@ package enum Work: Sendable {
 
     package var name: WorkName {
         switch self {
-        case .request(let owner, let route, let path, let variant):
+        case .request(let owner, let route, let path, let variant, let bodyCount):
             WorkName(
                 "request \(route) of \(owner.label)",
-                WorkName.digest(Array("\(path) \(variant)".utf8)))
+                WorkName.digest(Array("\(path) \(variant) \(bodyCount)".utf8)))
         case .command(let owner, let kind, let fingerprint):
             WorkName(
                 "command \(kind) of \(owner.label)",
@@ -92,8 +92,12 @@ extension Work {
     }
 
     /// Each address is a family of its own, as a page names no merchant.
-    package static func page(_ method: String, _ path: String) -> Work {
-        .other { WorkName("payer's page \(WorkName.digest(Array("\(method) \(path)".utf8)))") }
+    package static func page(_ path: String, query: String, bodyCount: Int) -> Work {
+        .other {
+            WorkName(
+                "page \(WorkName.digest(Array(path.utf8)))",
+                WorkName.digest(Array("\(query) \(bodyCount)".utf8)))
+        }
     }
 
     package static func payment(_ payment: Payment) -> Work {
@@ -116,11 +120,10 @@ extension Work {
             default: nil
             }
         return .other(money: prefix.map { _ in .withObject(stem) }) {
-            let (timer, id) = (
-                "\(kind.map { "\($0)" } ?? "payment") timer", (prefix ?? "") + stem.text
-            )
-            return owner.map { WorkName("\(timer) of \($0.label)", id) }
-                ?? WorkName("\(timer) \(id)")
+            // Few merchants share a slot.
+            let holder = owner?.label ?? "slot \(stem.slot.rawValue)"
+            let subject = kind.map { "\($0)" } ?? "payment"
+            return WorkName("\(subject) timer of \(holder)", (prefix ?? "") + stem.text)
         }
     }
 
