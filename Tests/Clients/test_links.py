@@ -11,6 +11,7 @@ import pytest
 import stripe
 from support.amounts import next_amount
 from support.cluster import Cluster, pay, while_shopping
+from support.counters import growth
 from support.demo import Demo, run
 from support.journal import AcquirerJournal
 from support.waiting import eventually
@@ -253,13 +254,15 @@ def test_an_owner_that_stands_still_does_not_keep_its_links(cluster: Cluster) ->
 def test_a_payment_of_one_node_costs_two_syncs_and_no_ask(tmp_path: Path) -> None:
     demo = Demo(tmp_path)
     names = ("sunny_journal_syncs_total", "sunny_journal_entries_total", "sunny_link_asks_total")
+
+    def pay_ten_times() -> None:
+        for _ in range(10):
+            assert pay(demo.client).status == "succeeded"
+
     try:
         demo.start()
         pay(demo.client)
-        before = [demo.metric(name) for name in names]
-        for _ in range(10):
-            assert pay(demo.client).status == "succeeded"
-        work = [demo.metric(name) - count for name, count in zip(names, before, strict=True)]
+        work = growth(lambda: [demo.metric(name) for name in names], pay_ten_times)
         assert work[0] <= 20 and work[1] <= 20 and work[2] == 0, work
     finally:
         demo.stop()

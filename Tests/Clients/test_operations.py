@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from support import wire
 from support.amounts import next_amount
+from support.counters import growth
 from support.demo import START_SECONDS, Demo, binary, run
 from support.journal import AcquirerJournal
 from support.waiting import eventually
@@ -308,11 +309,11 @@ def test_metrics_count_what_happens(demo: Demo) -> None:
             demo.metric("sunny_link_messages_sent_total"),
         ]
 
-    before = counts()
-    _, payment = pay(demo, capture_method="manual")
-    demo.post(f"{PAYMENTS}/{payment}/capture")
-    after = counts()
-    assert [new - old for old, new in zip(before, after, strict=True)] == [2, 1, 1, 2]
+    def hold_and_capture() -> None:
+        _, payment = pay(demo, capture_method="manual")
+        demo.post(f"{PAYMENTS}/{payment}/capture")
+
+    assert growth(counts, hold_and_capture) == [2, 1, 1, 2]
     assert demo.metric("sunny_link_up") == 1
 
 

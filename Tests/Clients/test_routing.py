@@ -12,6 +12,7 @@ import stripe
 from support.amounts import next_amount
 from support.cards import card
 from support.cluster import Cluster
+from support.counters import growth
 from support.demo import Demo, run
 from support.journal import AcquirerJournal
 from support.load import Load, expectation
@@ -272,10 +273,12 @@ def test_a_rule_binds_fallbacks_and_verifications_too(shop: Demo) -> None:
     payment = pay(shop, currency="eur")
     assert states(shop, payment.amount) == [[], ["declined"]]
     assert "rule euro" in tell(shop, "payments", "explain", payment.id)
-    sent = shop.metric("sunny_link_outcomes_total", link=SECOND)
     setup = {"payment_method": "pm_card_amex", "confirm": True, "return_url": "https://shop.test"}
-    assert shop.client.v1.setup_intents.create(setup).status == "succeeded"
-    assert shop.metric("sunny_link_outcomes_total", link=SECOND) == sent + 1
+
+    def verify() -> None:
+        assert shop.client.v1.setup_intents.create(setup).status == "succeeded"
+
+    assert growth(lambda: [shop.metric("sunny_link_outcomes_total", link=SECOND)], verify) == [1]
     tell(shop, "links", "drain", SECOND)
     try:
         with pytest.raises(stripe.APIError) as refused:
