@@ -24,8 +24,8 @@ ARGS ?=
 BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only --disable-index-store \
   -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify
 SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
-QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(BUILD_FLAGS) \
-  -Xswiftc -assert-config -Xswiftc Release
+UNOPTIMIZED_FLAGS := $(BUILD_FLAGS) -Xswiftc -assert-config -Xswiftc Release
+QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(UNOPTIMIZED_FLAGS)
 # The compiler is about a tenth faster with mimalloc, on huge pages.
 FAST_HEAP := LD_PRELOAD=libmimalloc.so.2 MIMALLOC_LARGE_OS_PAGES=1
 SWIFT_BUILD = $(FAST_HEAP) $(SWIFT) build
@@ -303,24 +303,50 @@ chaos-figures: build ## Measure times of recovery, and the availability of a yea
 fuzz: ## Mutate messages, FUZZ times for each handler.
 	SUNNY_FUZZ_COUNT=$(FUZZ) $(SWIFT) test $(SWIFT_FLAGS) $(TEST_FLAGS) --filter Fuzz
 
-# The first release, and the last one before cluster version 8. Each is built from this
-# repository's history; RELEASE=1c29f23a names the newest.
-RELEASE := 65bbff1
-LAST_RELEASE := 8853c88
+# Releases are built from this repository's history. RELEASE takes a number or a commit.
+RELEASE_LIST := Tests/Clients/released/releases.txt
+commit_of = $(or $(shell awk '$$1 == "$(1)" { print $$2 }' $(RELEASE_LIST)),$(1))
+LAST_RELEASE := $(shell awk 'END { print $$2 }' $(RELEASE_LIST))
+RELEASE := $(LAST_RELEASE)
+OLD := $(call commit_of,$(RELEASE))
 RELEASES := $(abspath $(SUNNY_SCRATCH))/releases
+LAST_QUICK := $(RELEASES)/$(LAST_RELEASE)/quick/sunny
+
+# Sources are kept, so that an interrupted build continues. Early releases generate no files.
+$(RELEASES)/%/checkout:
+	rm -rf "$@.new" && git clone -q --no-checkout . "$@.new"
+	git -C "$@.new" checkout -q --detach $*
+	for target in web $(BUILD_INFO); do \
+	  if make -n -C "$@.new" $$target >/dev/null 2>&1; then make -C "$@.new" $$target; fi; done
+	mv "$@.new" "$@"
 
 $(RELEASES)/%/sunny:
-	rm -rf "$(@D)/sources" && mkdir -p "$(@D)/sources"
-	git archive $* | tar -x -C "$(@D)/sources"
-	swift build -c release --package-path "$(@D)/sources" --scratch-path "$(@D)/build" \
+	@$(MAKE) -s "$(@D)/checkout"
+	swift build -c release --package-path "$(@D)/checkout" --scratch-path "$(@D)/build" \
 	  --product sunny
 	cp "$(@D)/build/release/sunny" "$@"
 
-upgrade: $(RELEASES)/$(RELEASE)/sunny build setup ## Upgrade from RELEASE under payments, and go back.
+$(LAST_QUICK):
+	@$(MAKE) -s "$(RELEASES)/$(LAST_RELEASE)/checkout"
+	$(SWIFT_BUILD) --package-path "$(RELEASES)/$(LAST_RELEASE)/checkout" \
+	  --scratch-path "$(@D)/build" $(UNOPTIMIZED_FLAGS) --product sunny
+	mv "$(@D)/build/debug/sunny" "$@" && rm -rf "$(@D)/build"
+
+.PHONY: last-release test-upgrade
+last-release: $(LAST_QUICK) ## Build the last release quickly, for `test-upgrade`.
+
+test-upgrade: ## After `test`: upgrade from the last release under payments, if that is built.
+	@if [ -x "$(LAST_QUICK)" ]; then cd Tests/Clients \
+	  && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$(LAST_QUICK)" $(PYTEST) \
+	    test_upgrade.py::test_nodes_of_a_release_are_replaced_one_at_a_time; \
+	else echo "NOT TESTED: the upgrade from $(LAST_RELEASE), which make last-release builds"; fi
+
+upgrade: $(RELEASES)/$(OLD)/sunny build setup ## Upgrade from RELEASE under payments, and go back.
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" \
-	  "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q test_upgrade.py test_rolling_upgrade.py \
-	  $(if $(filter $(LAST_RELEASE),$(RELEASE)),test_releases.py) \
-	  $(if $(filter 1c29f23a,$(RELEASE)), test_releases.py::test_an_older_blue_node_is_compared_too \
+	  $(PYTEST) test_upgrade.py test_rolling_upgrade.py \
+	  $(if $(filter $(call commit_of,0.2.0),$(OLD)),test_releases.py) \
+	  $(if $(filter $(call commit_of,0.3.0),$(OLD)), \
+	    test_releases.py::test_an_older_blue_node_is_compared_too \
 	    test_processor_books.py::test_a_batch_that_the_release_has_begun_is_booked_once)
 
 .PHONY: growth

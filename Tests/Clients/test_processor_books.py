@@ -422,7 +422,7 @@ COLUMNS = (
 
 
 @pytest.mark.long
-@pytest.mark.skipif(RELEASED is None, reason="make upgrade RELEASE=1c29f23a builds the release")
+@pytest.mark.skipif(RELEASED is None, reason="make upgrade RELEASE=0.3.0 builds the release")
 @pytest.mark.parametrize("version", [17, 26])
 def test_a_batch_that_the_release_has_begun_is_booked_once(
     site: Site, tmp_path: Path, reports: tuple[str, Path], version: int

@@ -61,7 +61,7 @@ class Customers:
 
 
 @pytest.mark.skipif(RELEASED is None, reason="make upgrade builds the release")
-def test_nodes_of_the_first_release_are_replaced_one_at_a_time(tmp_path: Path) -> None:
+def test_nodes_of_a_release_are_replaced_one_at_a_time(tmp_path: Path) -> None:
     demo = Demo(tmp_path / "demo", nodes=3)
     command = [str(RELEASED), "demo", "--dir", str(demo.folder), "--detach", "--nodes", "3"]
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)
@@ -93,9 +93,9 @@ def test_nodes_of_the_first_release_are_replaced_one_at_a_time(tmp_path: Path) -
 @pytest.mark.skipif(RELEASED is None, reason="make upgrade builds the release")
 def test_a_share_that_the_release_stored_wrongly_is_a_break_until_corrected(tmp_path: Path) -> None:
     if "settlement" not in subprocess.getoutput(f"'{RELEASED}' --help"):
-        pytest.skip("this release has no disputes: make upgrade RELEASE=8853c88")
+        pytest.skip("this release has no disputes: make upgrade RELEASE=0.2.0")
     if "correct" in subprocess.getoutput(f"'{RELEASED}' settlement --help"):
-        pytest.skip("this release stores shares rightly: make upgrade RELEASE=8853c88")
+        pytest.skip("this release stores shares rightly: make upgrade RELEASE=0.2.0")
     demo = Demo(tmp_path / "demo")
     command = [str(RELEASED), "demo", "--dir", str(demo.folder), "--detach", "--nodes", "1"]
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)

@@ -1,0 +1,165 @@
+"""Records a stopped demo with nearly every stored kind, its backups and its API's answers.
+
+    SUNNY_BIN=PROGRAM python record_release.py released/NUMBER/kinds.tar.xz
+
+PROGRAM is the release's. The demo's keys are made for this archive, and protect nothing else.
+"""
+
+import json
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import test_openapi as tour
+import yaml
+from support.apps import App
+from support.console import join
+from support.demo import run
+from support.hooks import hook_server
+from support.logos import png, set_logo, upload
+from support.money import Merchant, advance, breaks, operate
+from support.odd_provider import odd_provider
+from support.processors import ACCOUNTS, ProcessorDemo
+from support.shown_ids import COLLECTIONS
+from support.site import must
+from support.state_file import stored_rows
+from support.stripe_account import StripeAccount
+from support.waiting import eventually
+from test_sanctions import VORTAN, ofac_files
+from test_settlement import Clerk
+from test_single_sign_on import terms
+
+
+def use_api(call: tour.Caller) -> None:
+    for part in (
+        *("charges", "setups", "money", "catalog", "billing_terms", "subscriptions", "invoices"),
+        *("checkout", "radar", "browser", "privacy", "devices"),
+    ):
+        getattr(tour, f"use_{part}")(call)
+    call("POST /v1/offline_settings", limits={"usd": {"max_amount": 5000, "max_sum": 90000}})
+    call("POST /v1/refunds", payment_intent=call(tour.PAY, **tour.sale())["id"], amount=50)
+    call(tour.PAY, **tour.sale(capture_method="manual"))
+    waiting = {"payment_method": "pm_card_threeDSecure2Required", "return_url": "https://shop.test"}
+    call("POST /v1/setup_intents", confirm=True, **waiting)
+    call("POST /v1/radar/rules", rule="Review if ::watch:: = 'yes'")
+    call(tour.PAY, **tour.sale(metadata={"watch": "yes"}))
+    listed = call("POST /v1/radar/value_lists", alias="near", name="Near", item_type="country")
+    call("POST /v1/radar/value_list_items", value_list=listed["id"], value="CH")
+
+
+def use_console(demo: ProcessorDemo, merchant: str) -> None:
+    owner = join(demo, merchant)
+    owner.must("POST", "/charts", {"name": "Fees", "measure": "fees"})
+    other = Merchant(demo, "manual")
+    App(demo, other.id).tokens(owner)
+    set_logo(other.v1, upload(other.v1, png(128, 128)).id)
+    other.pay(5000, "bypassPending")
+    eventually(lambda: other.balance()[1])
+    other.v1.payouts.create({"amount": 1000, "currency": "usd"})
+    with odd_provider() as provider:
+        owner.must("POST", "/sso", terms(provider.issuer))
+
+
+def use_commands(demo: ProcessorDemo, merchant: str, place: Path) -> None:
+    pack, model, payments = place / "ofac.pack", place / "fraud.model", place / "payments.csv"
+    payments.write_text(run("risk", "generate", "--cards", 300, "--period", "6d").stdout)
+    signer = ("--operator", demo.folder / "operator")
+    must("risk", "train", payments, "--into", model, "--train", "5d", *signer)
+    operate(demo, "compliance", "sanctions", "pack", *ofac_files(place, VORTAN), "--into", pack)
+    operate(demo, "merchants", "create", "--name", "Vortan Shipping Corp.")
+    for line in [
+        f"packs install {pack}",
+        f"risk install {model}",
+        f"cards key create --merchant {merchant} --out {place}/import.asc",
+        f"compliance assessments record soc2 --done {time.strftime('%F')} --by Acme",
+        "compliance retention set payments 3650d",
+        "features set compression 25%",
+        "firewall decoys plant key --place wiki",
+        f"lake export --once --into {place}/lake",
+    ]:
+        operate(demo, *line.split())
+
+
+def write_off_a_break(demo: ProcessorDemo) -> None:
+    clerk = Clerk(demo)
+    clerk.deliver(clerk.text("sale,ZZZ000000001,T-1,5,usd"))
+    [found] = [it for it in breaks(demo) if it.get("difference") == 5]
+    operate(demo, "settlement", "write-off", found["id"], "--note", "too small to ask")
+    demo.restart_acquirer()
+
+
+def move_in(demo: ProcessorDemo, call: tour.Caller) -> None:
+    stripe = demo.processor("stripe")
+    there = StripeAccount(stripe.base, ACCOUNTS["stripe"]["api_key"])
+    there.subscribe()
+    there.subscribe(automatic_tax={"enabled": True})
+    operate(demo, "move", "in")
+    operate(demo, "move", "cut-over", "--yes")
+    call("GET /v1/subscriptions")
+    # The release of its cards stays due.
+    operate(demo, "merchants", "close", "--merchant", Merchant(demo).id)
+
+
+def answers(demo: ProcessorDemo, merchant: str, ids: set[str]) -> dict[str, Any]:
+    paths = ["billing_settings", "offline_settings", "moves/current/findings"]
+    for one in sorted(ids):
+        if collection := COLLECTIONS.get(one.split("_")[0]):
+            paths.append(f"{collection.format(account=merchant)}/{one}")
+    found = {path: demo.get(f"/v1/{path}") for path in paths}
+    return {path: answer.json for path, answer in found.items() if answer.status == 200}
+
+
+def missing_kinds(folder: Path) -> list[str]:
+    source = Path(__file__).parents[2] / "Sources/Core/Payments/Records/RecordKind.swift"
+    with closing(sqlite3.connect(folder / "eu-1/state.sqlite")) as state:
+        stored = {row.kind for row in stored_rows(state)}
+    missing, number = [], 0
+    for cases in re.findall(r"^    case (.+)", source.read_text(), re.MULTILINE):
+        for name, _, given in (it.partition(" = ") for it in cases.split(", ")):
+            number = int(given or number + 1)
+            missing += [] if number in stored else [name]
+    return missing
+
+
+def record(place: Path, archive: Path) -> None:
+    demo = ProcessorDemo(place / "kinds")
+    demo.shape = ["--nodes", 1, "--processors", "iso8583,stripe:merchant", "--software-vault"]
+    demo.start().stop()
+    file = demo.folder / "settings.json"
+    settings = json.loads(file.read_text())
+    file.write_text(json.dumps(settings | {"backup_folder": "backups"}))
+    (demo.folder / "backups").mkdir()
+    merchant, call = settings["keys"]["merchant"], tour.Caller(demo)
+    try:
+        tour.SERVED.update(yaml.load(demo.start().get("/openapi.yaml").body, yaml.CSafeLoader))
+        eventually(lambda: call("GET /v1/account")["created"])
+        use_commands(demo, merchant, place)
+        use_console(demo, merchant)
+        with hook_server() as hooks:
+            call("POST /v1/webhook_endpoints", url=hooks.url, enabled_events=["customer.created"])
+            call(tour.PAY, **tour.sale())
+            advance(demo, 1)
+            # A restore needs both this backup and the log after it.
+            eventually(lambda: operate(demo, "backup", "create"))
+            use_api(call)
+            write_off_a_break(demo)
+            move_in(demo, call)
+            found = answers(demo, merchant, call.ids.waiting)
+    finally:
+        demo.stop()
+    (demo.folder / "answers.json").write_text(json.dumps(found))
+    shutil.rmtree(demo.folder / "logs")
+    print(f"{len(found)} answers; kinds without a row: {missing_kinds(demo.folder)}")
+    subprocess.run(["tar", "-cJSf", archive, "-C", place, "kinds"], check=True)
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as folder:
+        record(Path(folder), Path(sys.argv[1]))
