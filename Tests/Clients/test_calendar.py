@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 from pathlib import Path
 
@@ -17,21 +18,32 @@ pytestmark = pytest.mark.long
 
 # Every process of the machine takes all its clocks from the file, as if the days had passed.
 CLOCK = """
-echo +0d > /srv/days
-export LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1) NO_FAKE_STAT=1
-export FAKETIME_TIMESTAMP_FILE=/srv/days FAKETIME_CACHE_DURATION=1
+echo +0 > /srv/lead
+# faketime waits for all that this shell has started.
+trap 'systemctl stop sunny; kill -9 $(jobs -p) || true' EXIT
+unset FAKETIME
+export FAKETIME_TIMESTAMP_FILE=/srv/lead FAKETIME_CACHE_DURATION=1 NO_FAKE_STAT=1
 """
 
-# Only reads, and in each month waits for the node's own rotation and backup.
+# Gives no command. Each month lasts until the node has logged its own rotation and backup.
 AGING = """
-has() { curl -s $SUNNY_ADMIN/admin/$1 | jq -en "input | $2" > /dev/null; }
+lead=0
+pass() { echo +$((lead += $1)) > /srv/lead.new && mv /srv/lead{.new,}; }
+logged() {
+    until tail -n +$line sunny.log | grep -q "$1"; do
+        # A connection wakes the loop, whose wait does not end after such a leap of its clock.
+        : <> /dev/tcp/127.0.0.1/7001
+        sleep 0.25
+        pass 6
+    done
+}
 for month in {1..13}; do
-    echo +$((month * 31))d > /srv/days.new && mv /srv/days{.new,}
-    until has vault ".sealing_version > $month and (.is_rotating | not)" &&
-        has backups "any(.backups[]; .at >= \\"$(date -u -d yesterday +%F)\\")"
-    do sleep 0.3; done
+    line=$(($(wc -l < sunny.log) + 1))
+    pass $((31 * 86400))
+    logged "backup completed"
+    logged "key retired version=$month$"
 done
-until has vault '[.keys[] | select(.use == "data") | .version] == [12, 13, 14]'; do sleep 0.3; done
+logged "key destroyed version=11"
 """
 
 # The folder `shop` is the safe, as `sunny setup` left it on the first day.
@@ -45,7 +57,7 @@ systemctl restart sunny
 pay 700
 systemctl stop sunny
 rm -r /var/lib/sunny/* /etc/sunny/*
-echo +404d > /srv/days.new && mv /srv/days{.new,}
+pass 3600
 
 sunny cluster init copy --like shop/eu-1/node.yaml --node eu-1@eu=127.0.0.1:7001
 sunny cluster operator create anna --folder copy/authority --into anna
@@ -71,8 +83,8 @@ def test_an_untouched_machine_restarts_pays_and_restores_after_400_days(tmp_path
         write_package(home / "sunny.deb")
         (home / "page.sh").write_text(preparation + CLOCK + guide + AGING + DISASTER)
         network.run("""
-            ssh shop 'timeout 400 bash -eu page.sh > printed 2>&1' ||
-                { tail -n 6 srv/days shop/root/{sunny.log,printed}; false; }
+            ssh shop 'timeout 400 faketime -m -f +0d bash -eu page.sh > printed 2>&1' ||
+                { tail -n 6 srv/lead shop/root/{sunny.log,printed}; false; }
         """)
     finally:
         network.close()
@@ -109,7 +121,25 @@ def test_the_shares_alone_restore_behind_a_rotation(site: Site, tmp_path: Path) 
     copy = SiteCluster(site, like=original)
     shares = [f"--share={tmp_path}/shares/share-{number}.txt" for number in (1, 2, 3)]
     must("vault", "enroll", "--config", *copy.files, *shares)
+    [kept] = keyrings.glob("*/*.keyring")
+    kept.unlink()
     assert list(copy.restore("--backup", backup).payments()) == [1100]
+    eventually(lambda: "key activated" in copy.log("eu-1"))
+    assert not kept.exists(), "a closed copy leaves the original's destination alone"
+
+
+def test_a_destination_that_hangs_is_reported_and_an_operator_steps_in(site: Site) -> None:
+    cluster, keys = SiteCluster(site), site.folder / "credentials"
+    keys.write_text("aws_access_key_id=a\naws_secret_access_key=b\n")
+    with socket.create_server(("127.0.0.1", 0)) as mute:
+        bucket = {"destination": "s3://keys", "credentials_file": str(keys)}
+        bucket["endpoint"] = f"http://127.0.0.1:{mute.getsockname()[1]}"
+        cluster.configure(*cluster.files, backup=cluster.sections["backup"] | {"keyring": bucket})
+        refused(75, "vault", "rotate", "--timeout", 0, *cluster.start().asked)
+        eventually(lambda: "key rotation waits" in cluster.log("eu-1"), within=60)
+        assert "does not answer" in must("vault", "status", *cluster.asked)["keyring_copy_failure"]
+        must("backup", "keyring", site.folder / "safe", "--config", *cluster.files)
+        eventually(lambda: "key activated" in cluster.log("eu-1"), within=60)
 
 
 def test_the_authority_is_replaced_as_the_manual_says(site: Site) -> None:

@@ -64,6 +64,8 @@ struct KeyringTests {
         #expect(!rival.replaces(staged) && !destroyed.replaces(rival))
         let rewrapped = active.rewrapped { key($0[0] + 9) }.marked(wrappingVersion: 2, at: day(31))
         #expect(rewrapped.replaces(active) && !active.replaces(rewrapped))
+        let moved = active.rewrapped { key($0[0] + 9) }
+        #expect(moved.replaces(first) && !moved.replaces(active) && !active.replaces(moved))
     }
 
     @Test("one node holds each step back")

@@ -10,13 +10,13 @@ import Settings
 import Telemetry
 
 extension NodeFile {
-    /// Nil without backups.
+    /// Nil without backups. The record shares the first worker, and the destination gets the last.
     func keyringCopies(
-        _ archive: (any ObjectStore)?, _ vault: NodeVault, on worker: (any BlockingWorker)?
+        _ archive: (any ObjectStore)?, _ vault: NodeVault, on workers: [any BlockingWorker]
     ) throws(CommandFailure) -> NodeEnvironment.KeyringCopies? {
-        guard let archive, let worker else { return nil }
+        guard let archive, let shared = workers.first, let own = workers.last else { return nil }
         let record = KeptKeyring(archive, cluster: clusterName, vault: vault)
-        return (record, try keyringDestination(isNode: true), worker)
+        return (record, shared, try keyringDestination(isNode: true), own)
     }
 
     /// The destination of a node that starts; nil without one. A thread watches it from now on,

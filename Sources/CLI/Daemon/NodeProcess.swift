@@ -68,9 +68,7 @@ struct NodeProcess: Sendable {
     init(
         _ file: NodeFile, signals: Signals, halt: ProcessHalt, logger: Logger
     ) throws(CommandFailure) {
-        self.file = file
-        self.logger = logger
-        self.halt = halt
+        (self.file, self.logger, self.halt) = (file, logger, halt)
         let files = try StartFiles(file, logger: logger)
         self.files = files
         certificates = CertificateWatch(
@@ -139,7 +137,7 @@ struct NodeProcess: Sendable {
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
-        environment.keyringCopies = try file.keyringCopies(objects, vault, on: archivists.last)
+        environment.keyringCopies = try file.keyringCopies(objects, vault, on: archivists)
         archiveProbe = ArchiveProbe(environment, cluster: configuration.backup.cluster)
         environment.tracer = tracer
         if let proxy = files.proxy {

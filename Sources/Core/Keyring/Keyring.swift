@@ -86,7 +86,11 @@ public struct Keyring: Hashable, Sendable {
         guard oldest.number >= other.oldest.number, newest.number >= other.newest.number else {
             return false
         }
-        guard isKin(of: other) else { return supersedes(other) }
+        guard isKin(of: other) else {
+            // A move to HSMs keeps the wrapping version, and is complete once a key has rotated.
+            let isMoved = lineage == other.lineage && wrappingVersion == other.wrappingVersion
+            return supersedes(other) || isMoved && newest.number > other.newest.number
+        }
         return other.versions.allSatisfy { old in
             old.number < oldest.number || versions.contains { $0.wrappedKey == old.wrappedKey }
         }

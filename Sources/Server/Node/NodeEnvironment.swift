@@ -66,7 +66,8 @@ public struct NodeEnvironment: Sendable {
     public var archive:
         (objects: any ObjectStore, logs: any BlockingWorker, bases: any BlockingWorker)?
     package typealias KeyringCopies = (
-        record: KeptKeyring, destination: KeyringDestination?, worker: any BlockingWorker
+        record: KeptKeyring, recordWorker: any BlockingWorker,
+        destination: KeyringDestination?, copyWorker: any BlockingWorker
     )
     /// Nil without backups, where a new key waits for no copy.
     package var keyringCopies: KeyringCopies?

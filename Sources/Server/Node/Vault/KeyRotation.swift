@@ -164,8 +164,10 @@ actor KeyRotation: LoopActor, AskHandler {
             }
         }
         guard cluster.maySeal, await vault.noteVersion() else { return false }
+        let isOpen = await !cluster.isClosed
         let isShared = heard.count == peers.count && keyring.isShared(by: heard)
-        let isKept = await vault.copier.keep(isShared ? keyring : keyring.withoutStaged)
+        let isKept = await vault.copier.keep(
+            isShared ? keyring : keyring.withoutStaged, mayWrite: isOpen)
         guard cluster.version.supports(.keyRotation), cluster.time.isKnown else {
             return isSettled && !keyring.isRotating
         }

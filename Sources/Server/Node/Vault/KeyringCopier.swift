@@ -26,8 +26,14 @@ actor KeyringCopier: LoopActor {
     private let environment: NodeEnvironment
     private var last: (keyring: Keyring, isKept: Bool, until: MonotonicInstant)?
     private var failure: String?
+    /// The result of the last write: the keyring that the destination has.
+    private var written = Result<Keyring?, any Error>.success(nil)
+    /// Nil unless a write is in flight.
+    private var writeDeadline: MonotonicInstant?
     private(set) var isBusy = false
 
+    /// Far longer than the few small requests of a write.
+    private static let patience = Duration.seconds(20)
     /// Shorter than the pause of rounds at rest, so that each of them retries.
     private static let retryPause = Duration.seconds(5)
     /// A lost copy is written again after this time. A check costs three requests.
@@ -49,26 +55,51 @@ actor KeyringCopier: LoopActor {
 
     /// Begins a copy or a check if one is due. Returns whether these keys are known to be
     /// recoverable; always true without backups.
-    func keep(_ keyring: Keyring) -> Bool {
+    ///
+    /// - Parameter mayWrite: false in a closed copy, whose original may still use the destination.
+    func keep(_ keyring: Keyring, mayWrite: Bool) -> Bool {
         guard let parts = environment.keyringCopies else { return true }
         let known = last?.keyring == keyring ? last : nil
         let isDue = known.map { loop.now >= $0.until } ?? true
         if isDue, !isBusy, parts.destination != nil || keyring.newest.stage == .staged {
             isBusy = true
-            _ = Task { await self.copy(keyring, parts) }
+            _ = Task { await self.copy(keyring, parts, mayWrite: mayWrite) }
         }
         return known?.isKept == true
     }
 
-    private func copy(_ keyring: Keyring, _ parts: NodeEnvironment.KeyringCopies) async {
-        let (isKept, reason) = await parts.worker.run(on: loop) { () -> (Bool, String?) in
-            var (isStored, reason) = (false, String?.none)
-            do { isStored = try parts.destination?.store(keyring) == true } catch {
-                reason = "\(error)"
+    /// Returns the destination's error. A write that hangs goes on, and no other begins meanwhile.
+    private func store(_ keyring: Keyring, _ parts: NodeEnvironment.KeyringCopies) async -> String?
+    {
+        guard let destination = parts.destination else { return nil }
+        if writeDeadline == nil {
+            writeDeadline = loop.now + Self.patience
+            _ = Task {
+                self.written = await parts.copyWorker.run(on: loop) {
+                    Result<Keyring?, any Error> { try destination.store(keyring) ? keyring : nil }
+                }
+                self.writeDeadline = nil
             }
-            // The archive reports its own failures.
-            if (try? parts.record.has(keyring)) == true { return (true, reason) }
-            return (isStored && (try? parts.record.record(keyring)) != nil, reason)
+        }
+        while let writeDeadline {
+            guard loop.now < writeDeadline else {
+                return "backup.keyring.destination does not answer"
+            }
+            await loop.sleep(for: .milliseconds(100))
+        }
+        guard case .failure(let error) = written else { return nil }
+        return "\(error)"
+    }
+
+    private func copy(_ keyring: Keyring, _ parts: NodeEnvironment.KeyringCopies, mayWrite: Bool)
+        async
+    {
+        let reason = mayWrite ? await store(keyring, parts) : nil
+        let isStored = (try? written.get()) == keyring
+        // The archive reports its own failures.
+        let isKept = await parts.recordWorker.run(on: loop) { () -> Bool in
+            if (try? parts.record.has(keyring)) == true { return true }
+            return isStored && (try? parts.record.record(keyring)) != nil
         }
         let wasAwaited = status.isAwaited
         if let reason, failure == nil {

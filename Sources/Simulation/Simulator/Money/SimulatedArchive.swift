@@ -50,7 +50,8 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     }
 
     func copies(of vault: NodeVault, _ incarnation: Incarnation) -> NodeEnvironment.KeyringCopies {
-        (KeptKeyring(self, cluster: "record", vault: vault), keyrings, incarnation.makeWorker())
+        let record = KeptKeyring(self, cluster: "record", vault: vault)
+        return (record, incarnation.makeWorker(), keyrings, incarnation.makeWorker())
     }
 
     /// Leaves half of the log's last object, as an interrupted copy of the archive does.
