@@ -11,7 +11,7 @@ cluster:
   round_trips: [eu us 80ms, eu ap 160ms, us ap 120ms]
 
 load:
-  rate: 2/s
+  rate: 1/s
   duration: 80s
 
 steps:

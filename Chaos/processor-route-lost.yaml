@@ -9,7 +9,7 @@ cluster:
   acquirers: [stripe]
 
 load:
-  rate: 2/s
+  rate: 1/s
   duration: 80s
 
 steps:

@@ -38,12 +38,12 @@ def test_shards_go_to_the_only_node_with_the_archive(site: Site) -> None:
         cluster.configure(file, backup=cluster.sections["backup"] | {"destination": str(point)})
     cluster.start()
     eventually(cluster.back_up, within=60)
-    for point in points[:2]:
+    for point in points[1:]:
         unmount(point)
-    eventually(lambda: leaders(cluster) == {"eu-3"}, within=90)
+    eventually(lambda: leaders(cluster) == {"eu-1"}, within=90)
     assert cluster.pay(1000).status == "succeeded"
-    must("backup", "verify", cluster.back_up(), "--config", cluster.files[2])
-    assert not any(list(point.iterdir()) for point in points[:2])
+    must("backup", "verify", cluster.back_up(), "--config", cluster.files[0])
+    assert not any(list(point.iterdir()) for point in points[1:])
 
 
 def test_a_payout_is_paid_through_the_only_node_with_the_banks_folder(site: Site) -> None:
