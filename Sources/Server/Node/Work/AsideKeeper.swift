@@ -38,7 +38,7 @@ package actor AsideKeeper: LoopActor, AskHandler {
     private var defectCount = 0
     private var isStopped = false
 
-    private static let group = GroupID(.max - 240)
+    private static let group = GroupID(.max - 250)
     /// A round trip to another region, and two syncs.
     private static let timeout = Duration.seconds(2)
     /// A node that has just started has to hear of a trap before it leads.
