@@ -60,6 +60,17 @@ struct TidyTests {
         #expect(naming.map(\.path) == [])
     }
 
+    @Test("no two protocols between nodes share a group, whose second handler would win")
+    func askGroups() {
+        let numbers = files.filter { $0.path.hasPrefix("Sources/Server") && $0.has(".swift") }
+            .flatMap { file in
+                file.swift.uses(of: "GroupID(").compactMap {
+                    file.swift.code[$0 - 1].firstMatch(of: /GroupID\(\.max - (\d+)\)/)?.1
+                }
+            }
+        #expect(numbers.count > 20 && Set(numbers).count == numbers.count)
+    }
+
     @Test("each C module has one Swift importer")
     func foreignModules() {
         #expect(Checks.foreignModules(files) == [])
