@@ -55,7 +55,7 @@ import Testing
         #expect(lacking([], [live: .mute, other: .working]).isEmpty)
     }
 
-    @Test("each node tries a mute host once, but a failed probe always finds a successor")
+    @Test("each node tries a mute host once, and takes a link back only after a rest")
     func muteHost() {
         var book = makeBook()
         book.note(ReachFinding(first, lacking: [live], isMute: true), at: at(0))
@@ -64,7 +64,8 @@ import Testing
         #expect(book.successor(of: mute, among: peers, at: at(599)) == nil)
         #expect(book.successor(of: mute, among: peers, at: at(600)) == first)
         let cut = ReachFinding(second, lacking: [live])
-        #expect(book.successor(of: cut, among: peers, at: at(1)) == first)
+        #expect(book.successor(of: cut, among: peers, at: at(29)) == nil)
+        #expect(book.successor(of: cut, among: peers, at: at(30)) == first)
     }
 
     @Test("only a proof ends a doubt, and each relapse doubles the wait for it")

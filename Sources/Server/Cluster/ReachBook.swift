@@ -108,6 +108,8 @@ package struct ReachBook: Sendable {
     private struct Doubt {
         /// No proof counts before this, so that a flapping route moves a group ever more rarely.
         var until: MonotonicInstant
+        /// Before this, not even a failing leader hands over to the node.
+        var restsUntil = MonotonicInstant(nanoseconds: 0)
         var relapseCount = 0
         var isCleared = false
     }
@@ -120,6 +122,8 @@ package struct ReachBook: Sendable {
     private static let pause = Duration.seconds(30)
     /// Longer, as only a further outage can show that the node is still mute.
     private static let mutePause = Duration.seconds(600)
+    /// A rest may prolong an outage, so it stays short.
+    private static let restMax = Duration.seconds(120)
     /// Pauses double up to half an hour, or ten hours.
     private static let relapseCountMax = 6
     /// A failure this long after the last pause is a new one.
@@ -141,6 +145,8 @@ package struct ReachBook: Sendable {
             let factor: Int = 1 << doubt.relapseCount
             let pause: Duration = (finding.isMute ? Self.mutePause : Self.pause) * factor
             doubt.until = max(doubt.until, now + pause)
+            let rest: Duration = min(Self.pause * factor, Self.restMax)
+            doubt.restsUntil = now + rest
             doubts[finding.member, default: [:]][counterpart] = doubt
         }
     }
@@ -189,14 +195,17 @@ package struct ReachBook: Sendable {
     }
 
     /// The first of the peers that lack the least, if that is less than the leader lacks. Every
-    /// move lowers this loss, so leadership settles.
+    /// move lowers this loss, so leadership settles. Rests slow it where all nodes fail by turns.
     package func successor(
         of leader: ReachFinding, among peers: [ReachFinding], at now: MonotonicInstant
     ) -> MemberID? {
         var best: (member: MemberID?, loss: Int) = (nil, loss(of: leader))
         for peer in peers where loss(of: peer) < best.loss {
-            let hasTried = leader.lacking.contains { isPaused(peer.member, for: $0, at: now) }
-            if !(leader.isMute && hasTried) { best = (peer.member, loss(of: peer)) }
+            let hasTried = leader.lacking.contains { counterpart in
+                guard let doubt = doubts[peer.member]?[counterpart] else { return false }
+                return now < (leader.isMute ? doubt.until : doubt.restsUntil)
+            }
+            if !hasTried { best = (peer.member, loss(of: peer)) }
         }
         return best.member
     }
