@@ -298,6 +298,12 @@ def test_an_account_that_changes_its_payee_settles_each_payment_once(
             return {it["name"]: sums["payments"] for it in listed for sums in it["sums"]}
 
         eventually(lambda: settled() == {"stripe": 5000, f"stripe/{merchant}": 7000})
+        processor.control("dispute")
+        eventually(lambda: cluster.v1.disputes.list().data)
+        cluster.pay(20_000)
+        processor.control("settle")
+        listing = partial(must, "settlement", "list", *cluster.asked)
+        eventually(lambda: [it["read_through"] for it in listing()["accounts"]] == [2, 2])
         assert must("settlement", "breaks", *cluster.asked) == []
         must("reconcile", *cluster.asked)
 
