@@ -7,7 +7,7 @@ extension Redaction {
         difference due endpoint entries_from_disk for from groups kind leader limit link mechanism
         member merchant missing_bytes node nodes not_logged pack payment payment_method peer region
         requests response_code route segments service shard shards signal source state step through
-        total_bytes trouble unreachable valid_until version work
+        term total_bytes trouble unreachable valid_until version work
         """)
 
     /// The beginnings of the messages whose `reason` and `to` are kept. In others these may quote a

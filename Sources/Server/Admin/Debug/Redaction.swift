@@ -20,7 +20,7 @@ package enum Redaction {
         outcome owner phase custody.place reasons region replicas role session set slots source
         stage standing step survive to topology_leader trouble unfit use vault verdict.reason
         versions zone certificates.name figures.name flags.name links.name members.name nodes.name
-        work.name work.state
+        state work.name
         """)
 
     private static let configurationKeys = names(
@@ -30,7 +30,7 @@ package enum Redaction {
         mode module omit_parameters order_version pack paid_to probe_interval query_timeout
         quiet_period region replace_after role signer slower_than survive timeout upgrade zone
         banks.name cluster.id cluster.name links.name listen.admin listen.cluster listen.http
-        listen.https merchants.id node.name nodes.address nodes.name regions.name
+        listen.https links.address merchants.id node.name nodes.address nodes.name regions.name
         """)
 
     private static let metricLabels = names(
