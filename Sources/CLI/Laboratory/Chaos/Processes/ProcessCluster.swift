@@ -58,6 +58,8 @@ final class ProcessCluster: Sendable {
             let path = folder.path + "/backups"
             try Files.makeFolder(path)
             settings.backupFolder = path
+            // An older release rejects the setting, and activates keys without a copy.
+            if oldRelease == nil { settings.keyringFolder = folder.path + "/keyrings" }
         }
         var demo = DemoFile(keys: settings.keys)
         if scenario.has(.dayEnd) || scenario.has(.restore) {
