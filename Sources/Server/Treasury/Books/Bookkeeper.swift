@@ -226,7 +226,10 @@ struct Bookkeeper {
             source.made(payment.attempts[place.number], of: payment, named: reference)
         else {
             if source.disowns(line) { return .suspense }
-            if await isSiblings(line, at: source) { return source.siblingsAccount }
+            if await isSiblings(line, at: source) {
+                // Only money that comes in marks the account, or a refund would cancel the mark.
+                return line.gross.units > 0 ? source.siblingsAccount : .suspense
+            }
             let amount = line.gross.money(in: link.currencies)?.minorUnits ?? line.gross.units
             throw .broken(
                 .missingWithUs, "a line \(line.kind.rawValue) of \(amount) \(line.gross.currency)")
