@@ -10,9 +10,12 @@ import Topology
 
 extension ClusterPage {
     package var isUpgrading: Bool {
-        hasUpgradeFlag
-            ? setting(of: .upgradeHold) == true
-            : FlagSetting.ofUpgrade.allSatisfy { setting(of: $0.flag) == $0.isOn }
+        hasUpgradeFlag ? setting(of: .upgradeHold) == true : hasOlderHold
+    }
+
+    /// Also after a confirmation that was interrupted once the version had risen.
+    package var hasOlderHold: Bool {
+        FlagSetting.ofUpgrade.allSatisfy { setting(of: $0.flag) == $0.isOn }
     }
 
     fileprivate var hasUpgradeFlag: Bool {
@@ -30,6 +33,10 @@ extension AdminOption {
         let cluster = try earlier ?? page()
         if cluster.hasUpgradeFlag { return try set(.upgradeHold, to: isHeld ? true : nil) }
         guard isHeld != cluster.isUpgrading else { return }
+        try setOlderHold(isHeld, in: cluster)
+    }
+
+    package func setOlderHold(_ isHeld: Bool, in cluster: ClusterPage) throws {
         let former = isHeld ? [] : settingsBeforeHold()
         for held in FlagSetting.ofUpgrade {
             if isHeld { try set(held.flag, to: cluster.setting(of: held.flag)) }

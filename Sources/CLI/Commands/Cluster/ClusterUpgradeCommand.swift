@@ -50,6 +50,10 @@ struct ClusterUpgradeCommand: ParsableCommand {
     func run() throws {
         let node = try node.pinned()
         let page = try node.page()
+        if confirm, !page.isUpgrading, page.hasOlderHold {
+            try node.setOlderHold(false, in: page)
+            return try tell("confirmed", "the upgrade is confirmed")
+        }
         guard install != nil || page.isUpgrading else {
             throw CommandFailure(
                 .usage, "no upgrade waits for its confirmation",
