@@ -33,7 +33,7 @@ package actor NodeArchiver: LoopActor {
 
     func add(_ archiver: Archiver) {
         archivers.append(archiver)
-        node.reach.add(.archive, isLive: true) { [weak self] in await self?.probe() ?? false }
+        node.reach.add(.archive, isLive: true) { await self.probe() }
     }
 
     /// Whether this node's destination is the cluster's, and can be written and read.
