@@ -4,7 +4,7 @@ import Primitives
 public struct TrafficLog: Sendable {
     public struct Request: Sendable {
         public let begun: Duration
-        /// Whether it is the one for which its customer has come, and no poll, replay or later step.
+        /// Whether its customer has come for it: it is no poll, replay or later step.
         public let isPayment: Bool
         /// Nil until a definite answer came, of whichever try.
         public internal(set) var latency: Duration?
