@@ -416,10 +416,11 @@ def test_a_planted_break_is_found(
 
 def test_reconciling_changes_nothing(demo: Demo) -> None:
     pay(demo)
-    before = demo.page("/admin/payments")[2]
+    # Payments that are not in the store yet come first.
+    before = sorted(demo.page("/admin/payments")[2].splitlines())
     rows = [tuple(row) for row in demo.journal.query("SELECT * FROM transactions")]
     demo.assert_reconciled()
-    assert demo.page("/admin/payments")[2] == before
+    assert sorted(demo.page("/admin/payments")[2].splitlines()) == before
     assert [tuple(row) for row in demo.journal.query("SELECT * FROM transactions")] == rows
 
 
