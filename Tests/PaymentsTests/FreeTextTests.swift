@@ -36,6 +36,7 @@ struct FreeTextTests {
             "CheckoutSession.form", "CheckoutTerms.origin", "Redirect.inlineOrigin",
             "PaymentCreated.inlineSecret", "SetupCreated.clientSecret",
             "TermsDetails.inlineReceiptOrigin", "Acceptance.testPage", "OfflineFacts.device",
+            "Refund.breakID",
         ],
     ]
 
