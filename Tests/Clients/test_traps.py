@@ -125,15 +125,15 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, programs: Path) -> None:
-    shops.ask("work", "pause", shops.victim)
+    shops.ask("work", "pause", "--merchant", shops.victim)
     subscription = shops.subscribe()
     program = planted(BILLING, programs)
     shops.install(program)
     assert shops.held("c") == [("paused", f"timers of {shops.victim}")]
     shops.install(program, "--pause-timers")
-    shops.ask("work", "resume", shops.victim)
+    shops.ask("work", "resume", "--merchant", shops.victim)
     assert shops.send(f"subscriptions/{subscription}").json["status"] == "trialing"
-    shops.ask("work", "pause", shops.victim)
+    shops.ask("work", "pause", "--merchant", shops.victim)
     shops.install(program)
     assert shops.reports() == []
 
@@ -141,7 +141,7 @@ def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, progr
     with supervised(shops) as deaths:
         # The node that is asked may be the one that traps.
         places = ["--admin", shops.node_called("a")["admin"], "--operator", shops.reader()]
-        run("work", "resume", shops.victim, *places)
+        run("work", "resume", "--merchant", shops.victim, *places)
         shops.await_recovery(deaths)
         assert [shops.held(node) for node in shops.names] == [[("trapped", name)]] * 3
         [detail] = eventually(shops.breaks)

@@ -72,7 +72,7 @@ struct WorkCommand: ParsableCommand {
             abstract: "Pause a merchant's renewals, payouts and other timers.",
             discussion: """
                 EXAMPLE:
-                  sunny work pause acct_… --admin 127.0.0.1:8081 --operator ~/.sunny/shop
+                  sunny work pause --merchant acct_… --dir ./demo
 
                 Its requests, webhooks, reversals, advices and recovery go on.
                 """)
@@ -87,7 +87,7 @@ struct WorkCommand: ParsableCommand {
             commandName: "resume", abstract: "Run a merchant's timers again, overdue ones first.",
             discussion: """
                 EXAMPLE:
-                  sunny work resume acct_… --admin 127.0.0.1:8081 --operator ~/.sunny/shop
+                  sunny work resume --merchant acct_… --dir ./demo
                 """)
 
         @OptionGroup var timers: Timers
@@ -96,7 +96,7 @@ struct WorkCommand: ParsableCommand {
     }
 
     struct Timers: ParsableArguments {
-        @Argument(help: "The merchant's id.")
+        @Option(help: "The merchant's id.")
         var merchant: String
 
         @OptionGroup var node: AdminOption
