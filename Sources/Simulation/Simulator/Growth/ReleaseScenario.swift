@@ -119,7 +119,9 @@ private final class ReleaseRun {
         let verdict = gateway.topology.release?.verdict
         story.tell(verdict?.description ?? "", as: "went_back")
         // Payments wait for the election that follows a silent leader, which may show first.
-        let reasons: [String?] = kind == .silent ? ["silent", "latency"] : [kind.rawValue]
+        var reasons: [String?] = kind == .silent ? ["silent", "latency"] : [kind.rawValue]
+        // A payment that reaches no issuer counts under both verdicts.
+        if kind == .declines { reasons.append("errors") }
         try require(reasons.contains(verdict?.name), "the canary went back for another reason")
         guard kind == .silent else { return }
         try world.run(for: .seconds(50))
