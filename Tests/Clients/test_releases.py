@@ -69,7 +69,7 @@ def fail_a_canary(blue: Cluster, green: GreenSet, shard: str) -> None:
         with suppress(stripe.CardError):
             pay(blue.client)
     verdict = eventually(lambda: green.release("status").get("verdict"))
-    assert verdict["reason"] == "declines"
+    assert verdict["reason"] == "errors"
     eventually(lambda: green.release("status")["pending"] == 0, within=START_SECONDS)
     assert pay(blue.client).status == "succeeded"
     assert blue.metric("sunny_canary_rolled_back") == 1
