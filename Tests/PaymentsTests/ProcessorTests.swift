@@ -68,6 +68,18 @@ import Testing
         #expect(prepares || explorer.witnesses.contains("a late hold is closed"))
     }
 
+    @Test("an approval that crosses a proven close still allows a retry", arguments: [true, false])
+    func crossedClose(isProven: Bool) {
+        var told = Told(.automatic)
+        told.run(.unanswered(Self.request, .connectionLost))
+        told.hear(Self.approval())
+        #expect(told.payment.effects.count == 2)
+        told.hear(isProven ? .done : .refused(code: "05"))
+        told.hear(.refused(code: "05"), of: told.payment.effects.last?.trace)
+        #expect(!told.payment.hasUnfinishedWork)
+        #expect(told.payment.fallbackCause == (isProven ? .reversed : nil))
+    }
+
     @Test("a sale is a hold and a capture, and is told as a sale")
     func sale() {
         var told = Told(.automatic)

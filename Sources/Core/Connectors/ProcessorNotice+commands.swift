@@ -10,7 +10,8 @@ public import Payments
 //   declined   declined                       nothing
 //   done       acknowledged                   a pending refund is paid; the unproven close
 //                                             of an offline attempt is proven
-//   refused    refused                        a refund is returned
+//   refused    refused; a close behind a      a refund is returned
+//              proven one is acknowledged
 //   returned   made, and returned             a refund is returned
 //   ended      declined, or a page closed; a  an open hold is canceled; otherwise as `done`
 //              capture of all is refused
@@ -139,6 +140,7 @@ extension ProcessorNotice {
         switch fact {
         case .done: return .effectAcknowledged(number: effect.number)
         case .refused(let code), .returned(let code):
+            if payment.isNeedlessClose(effect) { return .effectAcknowledged(number: effect.number) }
             let isClose = if case .reversal = effect.kind { true } else { false }
             return .effectRefused(
                 number: effect.number, responseCode: isClose ? Reading.unproven : code)
@@ -184,6 +186,20 @@ extension Payment {
             effect.kind == .capture(attempt: attempt.number, number: 0, amount: hold.authorized)
         else { return nil }
         return .effectRefused(number: effect.number, responseCode: "hold_ended")
+    }
+
+    /// An approval that crosses a close causes a second one, which finds nothing once the first is
+    /// proven. Only a page can make a further hold.
+    fileprivate func isNeedlessClose(_ close: Effect) -> Bool {
+        guard case .reversal(.authorization(let number)) = close.kind,
+            attempts[number].arrangement?.usesPage == false, !attempts[number].isRegional
+        else { return false }
+        return effects.contains { first in
+            guard first.kind == close.kind, case .acknowledged(let proven) = first.state else {
+                return false
+            }
+            return close.trace.transmittedAt <= proven
+        }
     }
 
     fileprivate func needsClosing(_ attempt: Attempt, approvedAs facts: ProcessorFacts) -> Bool {
