@@ -175,6 +175,20 @@ struct TroubleTests {
         #expect(world.invoices.count == 62 && !world.invoices.contains { $0.autoAdvance })
     }
 
+    @Test("an invoice whose stop a crash has lost is not charged", arguments: [true, false])
+    func lostStop(isEdited: Bool) throws {
+        let id = try world.subscribe(world.price(1000))
+        world.issuer = .declines
+        try world.advance(days: 32)
+        let open = world.last
+        try world.run(.cancelSubscription(id, SubscriptionEnd()))
+        world.insert(.invoice(open))
+        if isEdited { try world.run(.updateInvoice(open.id, InvoiceUpdate())) }
+        try world.advance(days: 30)
+        #expect(open.autoAdvance && !world.last.autoAdvance)
+        #expect(world.last.attemptCount == open.attemptCount)
+    }
+
     @Test("a renewal beyond the largest charge leaves the rest in the balance")
     func largeTotal() throws {
         try world.subscribe(world.price(1000))

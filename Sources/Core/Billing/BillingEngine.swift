@@ -47,7 +47,7 @@ public enum BillingEngine {
     }
 
     /// Whether a version of an invoice only ends its automatic collection, as its merchant may at
-    /// any time. A subscription's end brings up to 500 of them, so they may be committed ahead of
+    /// any time. A subscription's end brings up to 500 of them, so they may be committed apart from
     /// their decision, in entries of their own.
     public static func onlyStops(_ record: MerchantRecord, after stored: MerchantRecord?) -> Bool {
         guard case .invoice(var new) = record, case .invoice(let old)? = stored,
@@ -79,7 +79,8 @@ public enum BillingEngine {
             else { return }
             try collecting.step(found, until: until)
         case .payment(let id, let progress):
-            guard var invoice = try open(id, in: work) else { return }
+            guard let found = try open(id, in: work) else { return }
+            var invoice = try collecting.stoppingOrphan(found)
             try collecting.follow(&invoice, progress)
             work.put(invoice)
         case .attemptRefused(let id):

@@ -96,9 +96,17 @@ package actor InvoicingService: BillingRole {
         }
     }
 
-    package func standsAlone(_ fact: ShardEvent) async -> Bool {
-        guard case .recordChanged(let record, nil) = fact, let id = record.id else { return false }
-        return BillingEngine.onlyStops(record, after: await shard.replica.record(id))
+    package func side(of fact: ShardEvent, among facts: [ShardEvent]) async -> EntryParts.Side? {
+        guard case .recordChanged(let record, nil) = fact, case .invoice(let invoice) = record,
+            let id = record.id, let stored = await shard.replica.record(id),
+            BillingEngine.onlyStops(record, after: stored)
+        else { return nil }
+        let hasEnded = facts.contains {
+            guard case .recordChanged(.subscription(let one), _) = $0 else { return false }
+            return one.id == invoice.subscription && one.status.ended != nil
+        }
+        // Its own timer stops an invoice whose subscription has ended.
+        return hasEnded && BillingEngine.nextStep(of: stored) != nil ? .behind : .ahead
     }
 
     private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {

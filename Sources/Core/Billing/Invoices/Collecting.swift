@@ -16,10 +16,7 @@ struct Collecting {
     func step(_ found: Invoice, until: Timestamp?) throws(BillingStop) {
         var invoice = found
         let subscription = try work.subscription(invoice.subscription)
-        // The customer lists the invoices that outlast their subscription. One that it does not
-        // list was restored from before the cancellation.
-        let isOrphan =
-            subscription?.status.ended != nil && !work.billing.invoices.contains(invoice.id)
+        let isOrphan = try self.isOrphan(invoice)
         let isDue = invoice.due.map { $0 <= work.context.now } ?? true
         let payment = work.ids.payment(of: invoice.id)
         switch invoice.collection {
@@ -56,6 +53,21 @@ struct Collecting {
             try attempt(&invoice, of: subscription, requested: request)
         }
         work.put(invoice)
+    }
+
+    /// The customer lists the invoices that outlast their subscription. One that it does not list
+    /// has missed its stop, by a restore or by a crash during a large cancellation.
+    private func isOrphan(_ invoice: Invoice) throws(BillingStop) -> Bool {
+        try work.subscription(invoice.subscription)?.status.ended != nil
+            && !work.billing.invoices.contains(invoice.id)
+    }
+
+    /// Makes up for a missed stop, as any other change would list the invoice again.
+    func stoppingOrphan(_ invoice: Invoice) throws(BillingStop) -> Invoice {
+        guard Timers.nextStep(of: invoice) != nil, !work.isCustomerGone, try isOrphan(invoice)
+        else { return invoice }
+        try stop(invoice)
+        return try work.invoice(invoice.id) ?? invoice
     }
 
     /// Plans the first attempt of an invoice that has just been finalized.

@@ -12,7 +12,7 @@ struct InvoiceCommands {
         }
         try work.open(invoice.customer, alongWith: invoice.neighbors)
         work.shown = id.row
-        return invoice
+        return try Collecting(work: work).stoppingOrphan(invoice)
     }
 
     func create(_ new: NewInvoice) throws(BillingStop) {

@@ -25,8 +25,8 @@ package protocol ShardService: LoopActor {
     nonisolated func committed(_ events: [ShardEvent])
     /// The reason against the new version of a record that a merchant's command would commit.
     func refusal(of record: MerchantRecord) async -> Refusal?
-    /// Whether a fact is valid by itself, and may be committed ahead of an entry that is too large.
-    func standsAlone(_ fact: ShardEvent) async -> Bool
+    /// Where a fact may go if its entry is too large; nil if it has to stay.
+    func side(of fact: ShardEvent, among facts: [ShardEvent]) async -> EntryParts.Side?
     /// Commits a command that the gateway does not decide itself; nil for another service's.
     func perform(_ command: MoneyCommand, _ request: MerchantRequest, _ key: KeyFacts) async
         -> CommandReply?
@@ -66,7 +66,9 @@ extension ShardService {
     package nonisolated func end() {}
     package nonisolated func committed(_ events: [ShardEvent]) {}
     package func refusal(of record: MerchantRecord) async -> Refusal? { nil }
-    package func standsAlone(_ fact: ShardEvent) async -> Bool { false }
+    package func side(of fact: ShardEvent, among facts: [ShardEvent]) async -> EntryParts.Side? {
+        nil
+    }
     package func perform(_ command: MoneyCommand, _ request: MerchantRequest, _ key: KeyFacts)
         async -> CommandReply?
     { nil }

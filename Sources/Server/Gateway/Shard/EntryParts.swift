@@ -6,6 +6,14 @@ import StateStore
 
 /// Commits facts that do not fit one entry of the log. Loop only.
 package struct EntryParts {
+    /// The place of a fact that leaves its decision's entry.
+    package enum Side: Sendable {
+        /// It is valid by itself. After a crash the caller decides again, and finds less to do.
+        case ahead
+        /// It follows from the decision. After a crash its own record makes up for it.
+        case behind
+    }
+
     let shard: ShardGateway
 
     /// A part ends behind this size. With one more record it is within the log's 1 MiB.
@@ -31,20 +39,25 @@ package struct EntryParts {
         }
     }
 
-    /// Commits the facts that stand alone first, and then the others together; nil where that would
-    /// not help. The caller keeps its lanes meanwhile. After a crash in between it decides again,
-    /// and finds less to do.
+    /// Nil where parts would not help. The caller keeps its lanes meanwhile.
     @inline(never)
     func commit(_ facts: [ShardEvent]) async -> Bool? {
-        var (alone, together) = ([ShardEvent](), [ShardEvent]())
-        for fact in facts {
-            if await standsAlone(fact) { alone.append(fact) } else { together.append(fact) }
+        var sides: [Side?] = []
+        for fact in facts { sides.append(await side(of: fact, among: facts)) }
+        func part(_ wanted: Side?...) -> [ShardEvent] {
+            zip(facts, sides).filter { wanted.contains($0.1) }.map { $0.0 }
         }
+        let (ahead, behind, together) = (part(.ahead), part(.behind), part(nil))
         let byteCount = together.reduce(0) { $0 + $1.encoded.count }
-        guard !alone.isEmpty, byteCount < Self.recordByteCountMax + Self.byteCountMax else {
-            return nil
+        guard together.count < facts.count, byteCount < Self.recordByteCountMax + Self.byteCountMax
+        else { return nil }
+        guard !behind.isEmpty else {
+            return await shard.proposeInParts(ahead) ? shard.proposeCertainly(together) : false
         }
-        return await shard.proposeInParts(alone) ? shard.proposeCertainly(together) : false
+        // This comes back here if it is still too large.
+        guard await shard.proposeCertainly(part(.ahead, nil)) else { return false }
+        _ = await shard.proposeInParts(behind)
+        return true
     }
 
     /// Sets aside the work whose entry the log has refused for its size.
@@ -54,9 +67,11 @@ package struct EntryParts {
         await shard.loop.sleep(for: Self.failurePause)
     }
 
-    private func standsAlone(_ fact: ShardEvent) async -> Bool {
-        for service in shard.services.all where await service.standsAlone(fact) { return true }
-        return false
+    private func side(of fact: ShardEvent, among facts: [ShardEvent]) async -> Side? {
+        for service in shard.services.all {
+            if let side = await service.side(of: fact, among: facts) { return side }
+        }
+        return nil
     }
 }
 
