@@ -10,6 +10,7 @@ final class RestoreShops: ChaosTraffic {
     private(set) var traffic = TrafficLog()
     private var origin = Duration.zero
     private var now: Duration { gateway.elapsed - origin }
+    private var keys: Set<String> = []
     private var isStopped = false
 
     init(_ load: ChaosLoad, _ restore: RestoreRun, _ devices: ChaosDevices) {
@@ -21,7 +22,7 @@ final class RestoreShops: ChaosTraffic {
 
     func start() {
         origin = gateway.elapsed
-        for shop in restore.shops { shop.client.watch = { [unowned self] in watch() } }
+        for shop in restore.shops { shop.client.watch = { [unowned self] in watch($0, key: $1) } }
         devices.keepSelling { [restore] in
             let place = restore.book.add(for: restore.gateway.merchant)
             return restore.book.orders[place].amount
@@ -36,7 +37,7 @@ final class RestoreShops: ChaosTraffic {
 
     /// The verdict's own requests are no part of the load.
     func stopWatching() {
-        for shop in restore.shops { shop.client.watch = { { _ in } } }
+        for shop in restore.shops { shop.client.watch = { _, _ in { _ in } } }
     }
 
     /// The shops take turns. Each captures, refunds and asks for payouts before its next sale.
@@ -49,8 +50,9 @@ final class RestoreShops: ChaosTraffic {
         gateway.schedule(after: .seconds(10) / load.paymentsInTenSeconds) { [self] in sell() }
     }
 
-    private func watch() -> (Int?) -> Void {
-        let request = traffic.begin(at: now)
+    private func watch(_ path: String, key: String?) -> (Int?) -> Void {
+        let isNew = key.map { keys.insert($0).inserted } ?? true
+        let request = traffic.begin(at: now, isPayment: path == "/v1/payment_intents" && isNew)
         return { [self] status in
             guard let status else { return traffic.noteError(of: request) }
             traffic.end(request, at: now, isFailed: status == 402)

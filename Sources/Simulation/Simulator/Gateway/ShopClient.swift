@@ -12,7 +12,7 @@ final class ShopClient {
     private var keyCount = 0
     private(set) var openCount = 0
     /// Called for each new request. Its result gets the status of each try: nil if it is repeated.
-    var watch: () -> (Int?) -> Void = { { _ in } }
+    var watch: (_ path: String, _ key: String?) -> (Int?) -> Void = { _, _ in { _ in } }
 
     /// - Parameters:
     ///   - origin: the address under which browsers reach the gateway.
@@ -62,7 +62,7 @@ final class ShopClient {
         send(
             ClientMessage(
                 method: method, path: path, query: isQuery ? parameters : "", headers: headers,
-                body: isQuery ? "" : parameters, origin: origin), watch(), answered)
+                body: isQuery ? "" : parameters, origin: origin), watch(path, key), answered)
     }
 
     private func asksForRetry(_ response: APIResponse) -> Bool {

@@ -175,7 +175,7 @@ private final class SavedCardRun: @unchecked Sendable {
         }
         balancer.willAsk = { _ in mayKill("notice_or_browser") }
         for shop in shops {
-            shop.client.watch = {
+            shop.client.watch = { _, _ in
                 mayKill("request")
                 return { _ in }
             }
