@@ -39,7 +39,7 @@ private struct ConfigurePortal: RecordCommand {
             created: now, isDefault: false, updated: now)
         if let id {
             guard let stored: PortalConfiguration = await context.portalRecord(id.stem) else {
-                throw .noSuch(.portalConfiguration, id.stem)
+                throw Refusal(.noSuch("configuration", id.description))
             }
             old = stored
         }
