@@ -243,7 +243,7 @@ let server = layer(
             "Links",
             [
                 "Cluster", "Connectors", "Environment", "MAC", "Payments", "Primitives",
-                "Resilience", "Routing", "Telemetry", "Vault", "WebWire",
+                "Requests", "Resilience", "Routing", "Telemetry", "Vault", "WebWire",
             ]),
         room(
             "Gateway",

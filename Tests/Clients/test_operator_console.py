@@ -494,6 +494,13 @@ def test_a_shard_splits_as_its_plan_says(browser: Browser, new_demo: Demo) -> No
         expect(page.get_by_role("row", name="4096-8191")).to_be_visible()
         assert session.call("change", {"ticket": earlier})["state"] == "outdated"
 
+        eventually(lambda: new_demo.get("/v1/account").json.get("created"))
+        merchant = new_demo.get("/v1/account").json["id"]
+        paused = run("work", "pause", "--merchant", merchant, "--dir", new_demo.folder)
+        assert paused.returncode == 0, paused.stderr
+        page.reload()
+        expect(page.get_by_role("row", name=f"timers of {merchant}")).to_contain_text("Paused")
+
 
 @pytest.mark.long
 def test_declines_show_until_payments_succeed_again(browser: Browser, new_demo: Demo) -> None:

@@ -24,6 +24,9 @@ pytestmark = pytest.mark.long
 # passes neither.
 BILLING = "$s7Billing0A6EngineO6decide"
 EVOLVE = "$s7Gateway0A7MachineO6change"
+# A step of every refund's message, and SearchIndex.blocks, which runs on the state's reader.
+REFUND = "$s7Gateway16TransactionActorC13refusedRefund"
+INDEX = "$s7Queries11SearchIndexV6blocks2of"
 
 
 class Shops(MadeCluster):
@@ -127,7 +130,7 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, programs: Path) -> None:
     shops.ask("work", "pause", "--merchant", shops.victim)
     subscription = shops.subscribe()
-    program = planted(BILLING, programs)
+    program = planted(programs, BILLING)
     shops.install(program)
     assert shops.held("c") == [("paused", f"timers of {shops.victim}")]
     shops.install(program, "--pause-timers")
@@ -161,7 +164,7 @@ def test_a_request_that_traps_ends_one_leader_and_a_kill_blames_none(
     shops: Shops, programs: Path
 ) -> None:
     item = {"customer": shops.send("customers", {}).json["id"], "amount": 500, "currency": "usd"}
-    shops.install(planted(BILLING, programs))
+    shops.install(planted(programs, BILLING))
     shops.await_all_ready()
     with supervised(shops) as deaths:
         shops.processes["b"].send_signal(signal.SIGKILL)
@@ -189,10 +192,36 @@ def test_a_request_that_traps_ends_one_leader_and_a_kill_blames_none(
     assert len(shops.send("invoiceitems").json["data"]) == 1
 
 
+def test_a_payment_and_a_job_on_another_thread_are_set_aside(shops: Shops, programs: Path) -> None:
+    sale = {"amount": 700, "currency": "usd", "confirm": "true", "payment_method": "pm_card_visa"}
+    payment = shops.send("payment_intents", sale).json["id"]
+    refund, search = {"payment_intent": payment}, "payment_intents/search?query=amount:700"
+    shops.install(planted(programs, REFUND, INDEX))
+    with supervised(shops) as deaths:
+        for count, (path, form) in enumerate([("refunds", refund), (search, None)], 1):
+            shops.await_all_ready()
+            with suppress(OSError):
+                shops.send(path, form, shops.leader_of_victim(), "first" if form else "")
+            shops.await_recovery(deaths, count)
+        assert [name for _, name in shops.held()] == [
+            f"search index of shard {shops.shard_of(shops.victim)}",
+            f"payment of {shops.victim} (test): {payment}",
+        ]
+        assert [found["id"] for found in shops.send(search).json["data"]] == [payment]
+        assert shops.send("payment_intents", sale).json["status"] == "succeeded"
+        assert payment in eventually(shops.breaks)[0]
+        assert len(deaths) == 2
+
+    shops.install(binary())
+    shops.ask("work", "retry", "all")
+    eventually(lambda: [it["status"] for it in shops.send("refunds").json["data"]] == ["succeeded"])
+    eventually(lambda: shops.breaks() == [])
+
+
 def test_an_entry_that_traps_closes_its_shard_and_is_not_skipped(
     shops: Shops, programs: Path
 ) -> None:
-    shops.install(planted(EVOLVE, programs))
+    shops.install(planted(programs, EVOLVE))
     shops.await_all_ready()
     with supervised(shops) as deaths, ThreadPoolExecutor() as pool:
         pool.submit(shops.send, "customers", {"name": "Ada"}, shops.leader_of_victim())

@@ -250,6 +250,11 @@ def test_cards_fail_closed_and_the_rest_goes_on(
             answer = gateway.send("POST", path, form, idempotency_key=fault + path)
             assert (answer.status, answer.error["code"]) == (503, "vault_unavailable")
             assert answer.headers["stripe-should-retry"] == "true"
+        # A new card fails before any shard is asked, and its customer counts all the same.
+        before = failed_payments(gateway)
+        new = {"amount": 500, "currency": "usd", "source": "tok_visa"}
+        assert gateway.send("POST", "/v1/charges", new).status == 503
+        assert failed_payments(gateway) > before
         api = gateway.client.v1
         assert api.payment_intents.capture(held.id).status == "succeeded"
         assert api.refunds.create({"payment_intent": held.id}).status == "succeeded"
@@ -278,3 +283,8 @@ def test_an_hsm_that_logs_in_slowly_comes_back(gateway: HardwareGateway) -> None
         eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 200)
     finally:
         hasten()
+
+
+def failed_payments(gateway: HardwareGateway) -> int:
+    series = 'sunny_payments_total{mode="test",outcome="failed"} '
+    return int(read_page(gateway.admin + "/metrics")[2].split(series)[1].split()[0])

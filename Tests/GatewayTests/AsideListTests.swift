@@ -59,6 +59,23 @@ import Testing
         #expect(!workGuard.holds(work(1, isLive: true)) && !workGuard.holds(work(1, kind: "pay")))
     }
 
+    @Test("a command without a key has the name of its retry, and of no other payment")
+    func keyless() {
+        func name(_ command: MerchantCommand) -> WorkName {
+            Work.command(WireSamples.request(command, claim: WireSamples.mintedClaim)).name
+        }
+        func confirmation(of payment: PaymentID, seal: UInt8) -> WorkName {
+            let card = NewPaymentMethod(
+                id: Samples.method.id, instrument: Samples.method.instrument, sealedCard: [seal],
+                verificationCode: nil, billing: BillingDetails(), metadata: [])
+            return name(.confirmPayment(payment, method: .new(card), nil))
+        }
+        let (first, second) = (Samples.payment(1), Samples.payment(2))
+        #expect(confirmation(of: first, seal: 1) == confirmation(of: first, seal: 2))
+        #expect(confirmation(of: first, seal: 1) != confirmation(of: second, seal: 1))
+        #expect(name(.cancelRefund(first, number: 0)) != name(.cancelRefund(second, number: 0)))
+    }
+
     @Test("a full list forgets released work first")
     func bound() {
         var list = AsideList()

@@ -57,7 +57,7 @@ struct NodeProcess: Sendable {
             region: file.configuration.region, channels: channels, connections: connections,
             loopLagNanoseconds: { [loop] in loop.lagNanoseconds })
     }
-    private let workers: [WorkerThread]
+    let workers: [WorkerThread]
     private let store: StateStore
     private let lock: FileLock
 

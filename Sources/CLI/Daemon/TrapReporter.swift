@@ -15,6 +15,9 @@ enum TrapReporter {
     private static let process = Mutex<NodeProcess?>(nil)
     /// A node in a crash loop must not fill its disk.
     private static let reportCountMax = 20
+    /// Within the two seconds that a report has.
+    private static let loopPatienceMilliseconds = 1500
+    private static let isBlamed = Atomic(false)
 
     static func install(for node: NodeProcess) {
         let (folder, files) = (node.file.configuration.dataDirectory + "/traps", PosixFileSystem())
@@ -25,6 +28,7 @@ enum TrapReporter {
         }
         process.withLock { $0 = node }
         node.loop.post { ThisProcess.addSignalStack() }
+        for worker in node.workers { worker.submit({ ThisProcess.addSignalStack() }) { _ in } }
         ThisProcess.reportTraps(
             to: "\(folder)/\(node.started.seconds).txt", head: "\(VersionReport())"
         ) { TrapReporter.finish(report: $0, isFailedCheck: $1 != 0) }
@@ -33,8 +37,26 @@ enum TrapReporter {
     private static func finish(report: Int32, isFailedCheck: Bool) {
         guard let node = process.withLock({ $0 }) else { return }
         defer { StandardError.flush() }
+        guard !node.loop.isCurrent, let task = WorkerThread.waitingTask else {
+            return blame(node.loop.isCurrent ? .current : nil, on: node, report, isFailedCheck)
+        }
+        node.loop.post {
+            blame(task, on: node, report, isFailedCheck)
+            isBlamed.store(true, ordering: .releasing)
+            while true { pause() }
+        }
+        // The loop may be waiting for a lock that this thread holds.
+        for _ in 0..<loopPatienceMilliseconds where !isBlamed.load(ordering: .acquiring) {
+            usleep(1000)
+        }
+    }
+
+    /// - Parameter task: nil off the loop.
+    private static func blame(
+        _ task: TaskNumber?, on node: NodeProcess, _ report: Int32, _ isFailedCheck: Bool
+    ) {
         let keeper = node.node.aside
-        let work = node.loop.isCurrent ? keeper.onLoop { $0.setAsideTrappedWork() } : nil
+        let work = task.flatMap { task in keeper.onLoop { $0.setAsideTrappedWork(of: task) } }
         let line = "\nwork            \(work ?? "unnamed")\n"
         _ = write(report, line, line.utf8.count)
         // After a fault of memory, nothing that this process holds is sent any more.

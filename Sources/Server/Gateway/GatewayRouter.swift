@@ -32,6 +32,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     private let metrics: GatewayMetrics
     private let histories: CardExchange
     private let makeShard: @Sendable (Replica<GatewayMachine>) -> MerchantShard
+    private var unserved = UnservedKeys()
     private var isStarted = false
     /// Those of the last topology.
     package private(set) var splits: [ShardSplit] = []
@@ -69,7 +70,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             options: links, connectors: connectors, routing: options.routing, cards: cards,
             credentials: credentials, loop: loop, network: network, random: random,
             folders: exchange.map { LinkFolders(files: $0.files, worker: $0.worker) },
-            metrics: metrics.links,
+            metrics: metrics.links, work: shards.work,
             onOwned: onLinksOwned, onNotice: { onNotice(.link($0)) },
             onLateApproval: { Self.deliver($0, to: shards) })
         let directory = LinkDirectory(parts, ownRegion: region, home: home)
@@ -246,10 +247,17 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             }
         }
         let time = begun.map { loop.now - $0 } ?? .zero
-        let result = RequestResult(reply, to: request.command, after: time)
+        let result = unserved.countingOnce(
+            RequestResult(reply, to: request.command, after: time), of: request.claim)
         metrics.count(result, isLive: request.isLive)
         if begun != nil { note(result, at: shard, isLive: request.isLive) }
         return reply
+    }
+
+    public func noteUnservedPayment(of merchant: MerchantID, isLive: Bool) async {
+        metrics.count(.unserved(.zero), isLive: isLive)
+        guard node.onLoop({ $0.canaryMeter.isCounting }) else { return }
+        note(.unserved(.zero), at: shards.shard(of: merchant.stem.slot), isLive: isLive)
     }
 
     private func note(_ result: RequestResult, at shard: MerchantShard, isLive: Bool) {

@@ -1,6 +1,7 @@
 import Connectors
 package import Environment
 package import Primitives
+package import Requests
 package import Routing
 
 /// The parts that a node's links are built from.
@@ -18,6 +19,7 @@ package final class LinkParts: Sendable {
     let random: any RandomSource
     let folders: LinkFolders?
     let metrics: LinkMetrics
+    let work: WorkGuard
     /// Notified when this node starts to own the links, with the term, and when it stops.
     let onOwned: @Sendable (_ region: String, _ term: Term?) -> Void
     let onNotice: @Sendable (LinkNotice) -> Void
@@ -27,7 +29,8 @@ package final class LinkParts: Sendable {
         options: [LinkOptions], connectors: ConnectorRegistry, routing: RoutingSettings?,
         cards: any CardOpener, credentials: any LinkCredentials, loop: any NodeLoop,
         network: any Network, random: any RandomSource, folders: LinkFolders?,
-        metrics: LinkMetrics, onOwned: @escaping @Sendable (String, Term?) -> Void,
+        metrics: LinkMetrics, work: WorkGuard,
+        onOwned: @escaping @Sendable (String, Term?) -> Void,
         onNotice: @escaping @Sendable (LinkNotice) -> Void,
         onLateApproval: @escaping @Sendable (LateApproval) -> Void
     ) {
@@ -42,6 +45,7 @@ package final class LinkParts: Sendable {
         self.random = random
         self.folders = folders
         self.metrics = metrics
+        self.work = work
         self.onOwned = onOwned
         self.onNotice = onNotice
         self.onLateApproval = onLateApproval

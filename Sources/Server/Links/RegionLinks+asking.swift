@@ -3,6 +3,7 @@ import Connectors
 import Environment
 import Payments
 package import Primitives
+import Requests
 import Resilience
 import Vault
 
@@ -229,7 +230,11 @@ extension RegionLinks {
         case .status:
             return .answer(LinkAnswer.report(await owner.report(for: node.version)).encoded())
         case .order(let frame):
-            let reply = isMoving ? .notSent(.elsewhere) : await owner.send(frame)
+            let mark = parts.work.beginUnlessHeld(
+                .message(link: frame.link, bytes: frame.message, sender: frame.fence.group))
+            defer { mark?.end() }
+            var reply = LinkReply.notSent(isMoving ? .elsewhere : .impossible)
+            if !isMoving, mark != nil { reply = await owner.send(frame) }
             return .answer(
                 LinkAnswer.reply(reply, term: owner.term, clock: loop.now).encoded())
         case .fence(let fence):

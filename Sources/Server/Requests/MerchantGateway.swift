@@ -17,6 +17,8 @@ public protocol MerchantGateway: Sendable {
     /// Whether a feature flag is on for a merchant. Loop only.
     var isOn: @Sendable (FeatureFlag, MerchantID) -> Bool { get }
     func perform(_ request: MerchantRequest) async -> CommandReply
+    /// Counts a request to pay that has failed before `perform`.
+    func noteUnservedPayment(of merchant: MerchantID, isLive: Bool) async
     func answer(
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply
@@ -30,6 +32,8 @@ extension MerchantGateway {
     public var workGuard: WorkGuard? { nil }
     public var atlas: (any AddressAtlas)? { nil }
     public var isOn: @Sendable (FeatureFlag, MerchantID) -> Bool { { _, _ in true } }
+
+    public func noteUnservedPayment(of merchant: MerchantID, isLive: Bool) async {}
 
     public func hasModel(for _: MerchantID, deadline _: MonotonicInstant) async -> Bool? { nil }
 }

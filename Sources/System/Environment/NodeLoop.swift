@@ -48,10 +48,23 @@ public protocol BlockingWorker: Sendable {
     func submit<Output: Sendable>(
         _ work: @escaping @Sendable () -> Output,
         then completion: @escaping @Sendable (Output) -> Void)
+
+    /// Runs `work` on the worker's thread while the caller, an actor on `loop`, is suspended.
+    func run<Output: Sendable>(
+        on loop: any NodeLoop, _ work: @escaping @Sendable () -> Output
+    ) async -> Output
+}
+
+/// A task's address, hashed. Nothing iterates over these, so simulations stay repeatable.
+public struct TaskNumber: Hashable, Sendable {
+    public let rawValue: Int
+
+    public init(rawValue: Int) { self.rawValue = rawValue }
+
+    public static var current: Self { Self(rawValue: withUnsafeCurrentTask { $0?.hashValue ?? 0 }) }
 }
 
 extension BlockingWorker {
-    /// Runs `work` on the worker's thread while the caller, an actor on `loop`, is suspended.
     public func run<Output: Sendable>(
         on loop: any NodeLoop, _ work: @escaping @Sendable () -> Output
     ) async -> Output {

@@ -6,7 +6,7 @@ import Synchronization
 ///     any thread ─▶ a bounded queue ─▶ the thread "log" ─▶ a copy of descriptor 2
 ///
 /// Libraries and the report of a trap write to descriptor 2 themselves. It leads to `/dev/null`
-/// during a stall, so that a process which traps still ends.
+/// while it is full, so that a process which traps still ends.
 public enum StandardError {
     /// Some five thousand lines: more than a restart of journald holds up.
     public static let queuedByteCountMax = 1 << 20
@@ -83,11 +83,12 @@ public enum StandardError {
     private static func awaitRoom(in descriptor: Int32) {
         var wanted = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         // Each of these calls borrows its argument only until it returns.
-        guard unsafe poll(&wanted, 1, patienceMilliseconds) == 0 else { return }
+        guard unsafe poll(&wanted, 1, 0) == 0 else { return }
         let void = unsafe open("/dev/null", O_WRONLY | O_CLOEXEC)
         dup2(void, STDERR_FILENO)
         close(void)
-        isStalled.store(true, ordering: .relaxed)
+        let isLasting = unsafe poll(&wanted, 1, patienceMilliseconds) == 0
+        isStalled.store(isLasting, ordering: .relaxed)
         unsafe poll(&wanted, 1, -1)
         isStalled.store(false, ordering: .relaxed)
         dup2(descriptor, STDERR_FILENO)

@@ -25,6 +25,13 @@ public final class WorkerThread: BlockingWorker {
     /// A tenth of the processor time of a thread that does not yield, where both want it.
     private static let yieldingNiceness: Int32 = 10
 
+    private static let taskKey = {
+        var key = pthread_key_t()
+        let status = unsafe pthread_key_create(&key, nil)
+        precondition(status == 0, "pthread_key_create failed: errno \(status)")
+        return key
+    }()
+
     /// Starts a thread whose completions run on `loop`.
     ///
     /// - Parameter yields: true for work that can wait, which leaves the cores to others.
@@ -47,6 +54,29 @@ public final class WorkerThread: BlockingWorker {
             let output = work()
             loop.post { completion(output) }
         }
+    }
+
+    /// See `BlockingWorker`. Meanwhile the worker's `waitingTask` is the caller.
+    public func run<Output: Sendable>(
+        on loop: any NodeLoop, _ work: @escaping @Sendable () -> Output
+    ) async -> Output {
+        let task = TaskNumber.current
+        return await loop.suspend { resumption in
+            add {
+                // The pointer only carries a number, and is never followed.
+                unsafe pthread_setspecific(
+                    Self.taskKey, UnsafeRawPointer(bitPattern: task.rawValue))
+                let output = work()
+                pthread_setspecific(Self.taskKey, nil)
+                loop.post { resumption.resume(returning: output) }
+            }
+        }
+    }
+
+    /// The task that waits for the calling thread's present work: a trap here is that task's.
+    public static var waitingTask: TaskNumber? {
+        let number = unsafe Int(bitPattern: pthread_getspecific(taskKey))
+        return number == 0 ? nil : TaskNumber(rawValue: number)
     }
 
     /// Runs everything that was submitted before, then ends the thread and waits for it. From any

@@ -18,13 +18,16 @@ TRAP = {"x86_64": bytes.fromhex("0f0b"), "aarch64": bytes.fromhex("200020d4")}
 RESTART_SECONDS = 2
 
 
-def planted(symbol: str, folder: Path) -> str:
-    """A copy of the program that traps in the function whose mangled name begins with `symbol`."""
+def planted(folder: Path, *symbols: str) -> str:
+    """A copy of the program that traps in the functions whose mangled names begin so."""
     table = subprocess.check_output(["nm", "--defined-only", "--no-sort", binary()], text=True)
-    rows = [line.split() for line in table.splitlines() if f" {symbol}" in line]
-    # A merged function is shared with others.
-    addresses = [int(at, 16) for at, kind, name in rows if kind in "tT" and name[-2:] != "Tm"]
-    assert addresses, f"the program has no function {symbol}"
+    addresses: list[int] = []
+    for symbol in symbols:
+        rows = [line.split() for line in table.splitlines() if f" {symbol}" in line]
+        # A merged function is shared with others.
+        found = [int(at, 16) for at, kind, name in rows if kind in "tT" and name[-2:] != "Tm"]
+        assert found, f"the program has no function {symbol}"
+        addresses += found
     headers = subprocess.check_output(["readelf", "--segments", "--wide", binary()], text=True)
     [code] = [line.split() for line in headers.splitlines() if "LOAD" in line and "R E" in line]
     copy = shutil.copy(binary(), folder / "sunny")

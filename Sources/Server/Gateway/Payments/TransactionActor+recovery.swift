@@ -1,6 +1,8 @@
+import Clearing
 import Cluster
 import Environment
 import Payments
+import Primitives
 
 extension TransactionActor {
     /// Takes up work that was open in the log at the start of the term: a request without a result
@@ -31,7 +33,21 @@ extension TransactionActor {
 
     func approvedLate(_ request: AcquirerRequest) async {
         await advance(.approvedLate(request))
-        if awaitsRelease, !heldApprovals.contains(request) { heldApprovals.append(request) }
+        guard awaitsRelease, !heldApprovals.contains(request) else { return }
+        heldApprovals.append(request)
+        await storeBreakOfHeldApprovals(resolution: nil)
+    }
+
+    /// No counterpart repeats a late approval, so the next leader would know nothing of it.
+    private func storeBreakOfHeldApprovals(resolution: String?) async {
+        guard shard.host.clusterVersion.supports(.settlement) else { return }
+        var found = ClearingBreak(
+            id: "\(id):held-\(shard.term)", kind: .unproven, source: "gateway", subject: "\(id)",
+            detail: "an approval came late while the payment was set aside: if this stays open "
+                + "after its release, ask the acquirer to reverse it",
+            since: shard.clock.nextStamp())
+        found.resolution = resolution
+        _ = await shard.proposeCertainly([.stored([.break(found)])])
     }
 
     /// Nil for a payment that is set aside. An answer that is dropped for that reason leaves its
@@ -60,6 +76,9 @@ extension TransactionActor {
             let approvals = heldApprovals
             heldApprovals = []
             for request in approvals { await approvedLate(request) }
+            if !approvals.isEmpty, heldApprovals.isEmpty {
+                await storeBreakOfHeldApprovals(resolution: "the payment has taken the approval")
+            }
             await shard.passivate(self)
         }
     }

@@ -277,7 +277,9 @@ package actor Screener: LoopActor {
                         || before.fraudSource == .dismissed
                 else { continue }
                 _ = Task {
-                    await countFraud(of: recorded.payment, isFirst: !before.isReportedAsFraud)
+                    await shard?.run(.job("fraud report of", scope.payment)) {
+                        await countFraud(of: recorded.payment, isFirst: !before.isReportedAsFraud)
+                    }
                 }
             default: continue
             }

@@ -115,7 +115,11 @@ extension Archiver {
         job?.phase = .working
         _ = Task {
             let phase: Job.Phase
-            do { phase = try await step(self, gateway) } catch {
+            do {
+                let mark = try beginWork("backup", gateway)
+                defer { mark.end() }
+                phase = try await step(self, gateway)
+            } catch {
                 // A split replaces the gateway within its term.
                 while gateway.hasEnded, replica.host.servingTerm == gateway.term {
                     if let next = current, !next.hasEnded { return work(next, step) }

@@ -227,6 +227,14 @@ package actor Archiver: LoopActor {
         keepLog(after: (try? await run { try $0.head(of: history) })?.index ?? known)
     }
 
+    func beginWork(_ job: String, _ gateway: ShardGateway) throws -> WorkGuard.Mark {
+        let work = Work.job("\(job) of shard", replica.group.rawValue)
+        guard let mark = gateway.work.beginUnlessHeld(work) else {
+            throw ArchiveError("the \(work.name) is set aside: see sunny work list")
+        }
+        return mark
+    }
+
     /// The result of `work` on a worker.
     func run<Value: Sendable>(
         of group: GroupID? = nil, isLong: Bool = false,
@@ -251,6 +259,8 @@ package actor Archiver: LoopActor {
     {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
+        let mark = try beginWork("archiving", gateway)
+        defer { mark.end() }
         var isShipped = false
         node.reach.beginCall(to: .archive)
         defer { node.reach.endCall(to: .archive, hasFailed: !isShipped && gateway.mayAct) }

@@ -77,10 +77,14 @@ actor Splitter: LoopActor {
     private func run() async {
         defer { isRunning = false }
         while let (split, gateway) = next {
-            guard await !gateway.isClosed else {
+            guard await !gateway.isClosed,
+                let begun = gateway.work.beginUnlessHeld(
+                    .job("split of shard", shard.group.rawValue))
+            else {
                 await loop.sleep(for: .seconds(1))
                 continue
             }
+            defer { begun.end() }
             host.noteInUse(.splits)
             var work = Work(
                 split: split, gateway: gateway,

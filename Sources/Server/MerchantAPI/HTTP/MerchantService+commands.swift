@@ -11,17 +11,28 @@ extension MerchantService {
         _ expansion: Expansion, _ exchange: Exchange, _ browser: BrowserDetails? = nil
     ) async throws(APIError) -> Answer {
         var draft = given
-        let limit = try exceededDeclines(of: draft, by: subject.caller, exchange)
-        if !draft.isReadyToSend { try await complete(&draft, by: subject.caller, exchange) }
-        let (sealed, fingerprint) = try await newMethod(of: draft, for: subject.caller)
-        guard loop.now < exchange.deadline else { throw .unavailable }
+        let limit: Int?
+        let sealed: NewPaymentMethod?
         let claim: IdempotencyClaim
-        if let key = exchange.headers.idempotencyKey {
-            claim = try await RequestFingerprint.claim(
-                key: key, subject, parameters, cardFingerprint: fingerprint,
-                by: tokenizer, deadline: exchange.deadline)
-        } else {
-            claim = .minted(from: random)
+        do throws(APIError) {
+            limit = try exceededDeclines(of: draft, by: subject.caller, exchange)
+            if !draft.isReadyToSend { try await complete(&draft, by: subject.caller, exchange) }
+            let fingerprint: String?
+            (sealed, fingerprint) = try await newMethod(of: draft, for: subject.caller)
+            guard loop.now < exchange.deadline else { throw .unavailable }
+            if let key = exchange.headers.idempotencyKey {
+                claim = try await RequestFingerprint.claim(
+                    key: key, subject, parameters, cardFingerprint: fingerprint,
+                    by: tokenizer, deadline: exchange.deadline)
+            } else {
+                claim = .minted(from: random)
+            }
+        } catch {
+            if error.status >= 500, draft.attemptsCharge {
+                await gateway.noteUnservedPayment(
+                    of: subject.caller.merchant, isLive: subject.caller.isLive)
+            }
+            throw error
         }
         let reply = await gateway.perform(
             request(

@@ -80,6 +80,12 @@ actor Resealer: LoopActor {
     private func run() async {
         defer { (isRunning, reported) = (false, nil) }
         while let goal {
+            guard let mark = router.shards.work.beginUnlessHeld(.job("re-encryption of", "data"))
+            else {
+                await loop.sleep(for: WorkGuard.pause)
+                continue
+            }
+            defer { mark.end() }
             if reported?.goal != goal { cleanStates = [:] }
             let begun = loop.now
             let shardCount = merchantHosts.count

@@ -83,10 +83,10 @@ package actor AsideKeeper: LoopActor, AskHandler {
 
     // MARK: Traps and defects
 
-    /// Sets aside the work that the loop was doing, and returns its description. For the handler of
-    /// a trap, on the loop's thread: nothing runs afterwards.
-    package func setAsideTrappedWork() -> String? {
-        var (found, detail) = (work.presentWork, "")
+    /// Sets aside the work of a task that has trapped, and returns its description. For the handler
+    /// of the trap, on the loop's thread: nothing runs afterwards.
+    package func setAsideTrappedWork(of task: TaskNumber) -> String? {
+        var (found, detail) = (work.work(of: task), "")
         for shard in router.shards {
             guard let index = shard.host.onLoop({ $0.applyingIndex }) else { continue }
             (found, detail) = (shard.replicaWork, "applying entry \(index), or reading the next")
@@ -104,7 +104,7 @@ package actor AsideKeeper: LoopActor, AskHandler {
         defectCount += 1
         switch failed {
         // A request has been refused, and harms no other.
-        case nil, .request?, .command?:
+        case nil, .request?, .command?, .keylessCommand?:
             onNotice(.failed(work: failed.map { "\($0.name)" } ?? "unnamed", reason: reason))
         case let failed?:
             guard !work.isSetAside(failed) else { return }

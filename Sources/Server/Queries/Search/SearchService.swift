@@ -20,6 +20,7 @@ package actor SearchService: ShardService {
     }
 
     private let replica: Replica<GatewayMachine>
+    private let work: WorkGuard
     private var indexed: [SearchList: IndexedList] = [:]
     private var feeds: [MerchantMode: (index: FeedIndex, notedAt: MonotonicInstant)] = [:]
     private var feedByteCount = 0
@@ -39,7 +40,9 @@ package actor SearchService: ShardService {
     /// The time between sweeps, so that one read covers the changes of many payments.
     private static let interval = Duration.seconds(1)
 
-    package init(_ shard: ShardGateway) { (replica, loop) = (shard.replica, shard.loop) }
+    package init(_ shard: ShardGateway) {
+        (replica, loop, work) = (shard.replica, shard.loop, shard.work)
+    }
 
     /// The list's index. Use it at once: the next commit makes it stale.
     func index(of list: SearchList, mayBegin: Bool) -> SearchIndex? {
@@ -166,6 +169,10 @@ package actor SearchService: ShardService {
 
     /// False at the end of the list's sweep.
     private func indexStretch(of list: SearchList) async -> Bool {
+        // Searches read the blocks that their index lacks.
+        guard let mark = work.beginUnlessHeld(.job("search index of shard", replica.group.rawValue))
+        else { return false }
+        defer { mark.end() }
         guard let stretch = indexed[list]?.index.begin() else { return false }
         let begun = loop.now
         let blocks = await replica.read(list, stretch, limit: Self.readLimit) { objects, start in

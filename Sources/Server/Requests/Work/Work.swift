@@ -40,8 +40,12 @@ package enum MoneyPlace: Hashable, Sendable {
 package enum Work: Sendable {
     /// At the node that the client has reached. A body may hold a card, so only its size counts.
     case request(MerchantMode, route: String, path: String, variant: String, bodyCount: Int)
-    /// At the shard's leader. Requests without an idempotency key have no fingerprint.
+    /// At the shard's leader.
     case command(MerchantMode, kind: String, fingerprint: [UInt8])
+    /// The same without an idempotency key, and so without a fingerprint.
+    case keylessCommand(MerchantMode, kind: String, MerchantCommand)
+    /// At the owner of the links, for the shard of another node.
+    case message(link: String, bytes: [UInt8], sender: GroupID)
     /// A payment's messages, their answers and its recovery.
     case payment(PaymentID, MerchantMode)
     case other(money: MoneyPlace? = nil, @Sendable () -> WorkName)
@@ -53,9 +57,12 @@ package enum Work: Sendable {
                 "request \(route) of \(owner.label)",
                 WorkName.digest(Array("\(path) \(variant) \(bodyCount)".utf8)))
         case .command(let owner, let kind, let fingerprint):
-            WorkName(
-                "command \(kind) of \(owner.label)",
-                fingerprint.isEmpty ? "without a key" : WorkName.digest(fingerprint))
+            WorkName("command \(kind) of \(owner.label)", WorkName.digest(fingerprint))
+        case .keylessCommand(let owner, let kind, let command):
+            WorkName("command \(kind) of \(owner.label)", WorkName.digest(command.repeatedPart))
+        // Each is a family of its own, as all merchants share a link.
+        case .message(let link, let bytes, _):
+            WorkName("message \(WorkName.digest(bytes)) to \(link)")
         case .payment(let id, let owner): WorkName("payment of \(owner.label)", "\(id)")
         case .other(_, let name): name()
         }
@@ -64,7 +71,8 @@ package enum Work: Sendable {
     /// Nil where no money waits for it.
     package var money: MoneyPlace? {
         switch self {
-        case .request, .command: nil
+        case .request, .command, .keylessCommand: nil
+        case .message(_, _, let sender): .shard(sender.rawValue)
         case .payment(let id, _): .withObject(id.stem)
         case .other(let money, _): money
         }
@@ -81,6 +89,7 @@ extension Work {
             default: caseName(of: request.command)
             }
         let owner = MerchantMode(merchant: request.merchant, isLive: request.isLive)
+        if request.claim.isMinted { return .keylessCommand(owner, kind: kind, request.command) }
         return .command(owner, kind: kind, fingerprint: request.claim.fingerprint)
     }
 
@@ -154,6 +163,24 @@ extension Work {
     /// The name of an enum's case, without its values.
     private static func caseName(of value: Any) -> String {
         Mirror(reflecting: value).children.first.map { $0.label ?? "" } ?? "\(value)"
+    }
+}
+
+extension MerchantCommand {
+    /// The part that a shop's retry has alike: a new card gets another id and seal each time.
+    fileprivate var repeatedPart: [UInt8] {
+        var writer = ByteWriter()
+        guard let newMethod else {
+            encode(to: &writer)
+            return writer.bytes
+        }
+        writer.fields(newMethod.instrument.fingerprint)
+        switch self {
+        case .createPayment(let new): writer.fields(new.terms)
+        case .confirmPayment(let id, _, _): writer.fields(id)
+        default: break
+        }
+        return writer.bytes
     }
 }
 

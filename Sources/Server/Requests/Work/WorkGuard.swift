@@ -1,3 +1,4 @@
+package import Environment
 package import Payments
 
 /// Knows the work of each task of a node, so that a trap can name it, and which work must not run.
@@ -11,7 +12,7 @@ public final class WorkGuard: @unchecked Sendable {
     /// Work that has begun, and that its task has to end.
     package struct Mark: Sendable {
         fileprivate let owner: WorkGuard
-        fileprivate let task: Int
+        fileprivate let task: TaskNumber
         /// The work of which it is a part.
         fileprivate let outer: Work?
 
@@ -27,18 +28,17 @@ public final class WorkGuard: @unchecked Sendable {
     /// Gets the work that a defect keeps from its end, if it has a name, and the reason.
     package var onDefect: (@Sendable (Work?, String) -> Void)?
     /// The innermost work of each task.
-    private var present: [Int: Work] = [:]
+    private var present: [TaskNumber: Work] = [:]
 
     package init() {}
 
-    /// The task's address, hashed. Nothing iterates over these, so simulations stay repeatable.
-    private static var task: Int { withUnsafeCurrentTask { $0?.hashValue ?? 0 } }
-
     /// The work of the calling task.
-    package var presentWork: Work? { present[Self.task] }
+    package var presentWork: Work? { present[.current] }
+
+    package func work(of task: TaskNumber) -> Work? { present[task] }
 
     package func begin(_ work: Work) -> Mark {
-        let task = Self.task
+        let task = TaskNumber.current
         return Mark(owner: self, task: task, outer: present.updateValue(work, forKey: task))
     }
 
