@@ -30,17 +30,27 @@ private struct SlowWorker: BlockingWorker {
     }
 }
 
-/// A machine that has no state. An entry that begins with "#" is a key to look up in the store.
+/// A machine that ignores most entries. One that begins with "#" is a key to look up in the store,
+/// and one with "=" sets the size of the only row.
 private enum Nothing: ShardMachine {
+    static let key = AggregateKey(group: GroupID(0), kind: AggregateKind(rawValue: 1), id: "row")
+
     struct Aggregate: ShardAggregate {
+        let byteCount: Int
+
+        init(byteCount: Int) { self.byteCount = byteCount }
+
         func row(key: AggregateKey) -> AggregateRow {
-            AggregateRow(key: key, owner: "", created: 0, version: 1, isOpen: false, payload: [])
+            AggregateRow(
+                key: key, owner: "", created: 0, version: 1, isOpen: false,
+                payload: [UInt8](repeating: 0, count: byteCount))
         }
 
-        init(row: AggregateRow) throws(Primitives.DecodingError) {}
+        init(row: AggregateRow) throws(Primitives.DecodingError) { byteCount = row.payload.count }
     }
 
     static func addKeys(of payload: [UInt8], in group: GroupID, to keys: inout EntryKeys) {
+        if payload.first == UInt8(ascii: "=") { keys.known.append(key) }
         guard payload.first == UInt8(ascii: "#") else { return }
         let id = String(decoding: payload, as: UTF8.self)
         keys.known.append(AggregateKey(group: group, kind: AggregateKind(rawValue: 1), id: id))
@@ -52,10 +62,17 @@ private enum Nothing: ShardMachine {
 
     static func apply(
         _ payload: [UInt8], in group: GroupID, to table: inout AggregateTable<Aggregate>
-    ) throws(Primitives.DecodingError) -> ApplyVerdict { .applied }
+    ) throws(Primitives.DecodingError) -> ApplyVerdict {
+        if payload.first == UInt8(ascii: "="),
+            let count = Int(String(decoding: payload.dropFirst(), as: UTF8.self))
+        {
+            table.set(key, Aggregate(byteCount: count))
+        }
+        return .applied
+    }
 }
 
-/// A process with one shard of three, whose machine has no state.
+/// A process with one shard of three, whose machine has at most one row.
 final class ShardMember {
     private struct Parts {
         let loop: SimulatedLoop
@@ -193,6 +210,10 @@ final class ShardMember {
 
     var status: ShardStatus? { onLoop { $0.host.assumeIsolated { $0.status } } }
 
+    var hasOversizedRow: Bool { onLoop { $0.host.assumeIsolated { $0.hasOversizedRow } } ?? false }
+
+    func storedRowByteCount() throws -> Int? { try store.load([Nothing.key]).first?.payload.count }
+
     func countsAsVoter(_ member: MemberID) -> Bool {
         onLoop { $0.host.canMove(to: member) } ?? false
     }
@@ -216,6 +237,15 @@ final class ShardMember {
         parts.loop.start(parts.writer) { writer in
             writer.add(parts.host, written: 0)
             writer.start()
+        }
+    }
+
+    func setRow(byteCount: Int, _ committed: Counter) {
+        guard let parts else { return }
+        parts.loop.start(parts.host) { host in
+            let payload = Array("=\(byteCount)".utf8)
+            let outcome = await host.propose(payload, expectedTerm: host.servingTerm ?? 0)
+            if case .applied = outcome { committed.add() }
         }
     }
 

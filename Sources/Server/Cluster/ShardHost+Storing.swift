@@ -41,6 +41,7 @@ extension ShardHost {
         // A read that began before this write would bring back an older state of an evicted key.
         for key in loads.reading + loads.keys { table.keep(key) }
         table.written()
+        hasOversizedRow = false
         if let configuration = configurationBeingStored { storedConfiguration = configuration }
         configurationBeingStored = nil
         applyCommitted()
@@ -52,6 +53,16 @@ extension ShardHost {
         table.notWritten()
         configurationBeingStored = nil
         noteChange()
+    }
+
+    /// A row is too large. The changes are taken again behind the next entry, which may shrink it.
+    func notWritten(oversized row: AggregateRow) {
+        table.notWritten()
+        configurationBeingStored = nil
+        guard !hasOversizedRow else { return }
+        hasOversizedRow = true
+        let what = "a row of kind \(row.key.kind.rawValue) with \(row.payload.count) bytes"
+        node.tell(.oversized(group, what: what))
     }
 
     func expired() -> [(kind: AggregateKind, createdBefore: Int64)] {

@@ -65,8 +65,11 @@ public actor ShardHost: LoopActor {
     var changeObserver: (@Sendable () -> Void)?
     /// The observer was notified, and has not taken the changes yet.
     var isChangeNoted = false
-    /// False while the store's disk is full: new proposals are rejected.
-    var hasStoreRoom = true
+    var isStoreFull = false
+    /// The applied state has a row that the store does not take, and so is only in the log.
+    package internal(set) var hasOversizedRow = false
+    /// While false, new proposals are rejected.
+    var hasStoreRoom: Bool { !isStoreFull && !hasOversizedRow }
     var isApplying = false
     /// Aggregates for the next entries are being read, or their key is awaited.
     var isFetching = false

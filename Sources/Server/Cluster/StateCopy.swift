@@ -91,6 +91,8 @@ public enum StateNotice: Hashable, Sendable {
     /// `what` names the row.
     case damaged(GroupID, what: String)
     case repaired(GroupID, from: MemberID)
+    /// The store does not take the row that `what` describes.
+    case oversized(GroupID, what: String)
     case snapshot(GroupID, SnapshotNotice)
     case handedOver(GroupID, to: String, lacking: [String])
 }

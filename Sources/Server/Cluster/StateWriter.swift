@@ -22,6 +22,8 @@ protocol WrittenBack: Sendable {
     func changesWritten()
     /// The store has no room for the changes that were taken.
     func changesNotWritten()
+    /// The changes that were taken have a row that is too large.
+    func changesNotWritten(oversized row: AggregateRow)
     /// The store's disk is full, or has room again.
     func storeHasRoom(_ hasRoom: Bool)
     func expiredRows() -> [(kind: AggregateKind, createdBefore: Int64)]
@@ -57,8 +59,12 @@ extension ShardHost: WrittenBack {
         onLoop { $0.notWritten() }
     }
 
+    nonisolated func changesNotWritten(oversized row: AggregateRow) {
+        onLoop { $0.notWritten(oversized: row) }
+    }
+
     nonisolated func storeHasRoom(_ hasRoom: Bool) {
-        onLoop { $0.hasStoreRoom = hasRoom }
+        onLoop { $0.isStoreFull = !hasRoom }
     }
 
     nonisolated func expiredRows() -> [(kind: AggregateKind, createdBefore: Int64)] {
@@ -260,24 +266,47 @@ public actor StateWriter: LoopActor {
         let store = store
         let result = await worker.run(on: loop) {
             StoreResult { () throws(StateStoreError) in
-                try store.write(taken.map { $0.batch() })
-                try store.writeBack()
+                try Self.write(taken.map { $0.batch() }, to: store)
             }
         }
         let takenGroups = Set(taken.map(\.group))
         let written = writers.filter { takenGroups.contains($0.group) }
         switch result {
-        case .success:
-            for changes in taken { writtenIndexes[changes.group] = changes.appliedIndex }
-            expiring.formUnion(places.filter { takenGroups.contains(shards[$0].group) })
+        case .success(let oversized):
+            let stored = takenGroups.subtracting(oversized.keys)
+            for changes in taken where stored.contains(changes.group) {
+                writtenIndexes[changes.group] = changes.appliedIndex
+            }
+            expiring.formUnion(places.filter { stored.contains(shards[$0].group) })
             setRoom(true)
-            for shard in written { shard.changesWritten() }
+            for shard in written {
+                if let row = oversized[shard.group] {
+                    shard.changesNotWritten(oversized: row)
+                } else {
+                    shard.changesWritten()
+                }
+            }
         case .failure(.full):
             setRoom(false)
             for shard in written { shard.changesNotWritten() }
         case .failure(let error):
             halt.halt("state store: \(error)")
         }
+    }
+
+    /// Leaves out each batch that has an oversized row, and returns those rows. On the worker.
+    private static func write(_ batches: [StateBatch], to store: StateStore)
+        throws(StateStoreError) -> [GroupID: AggregateRow]
+    {
+        var oversized: [GroupID: AggregateRow] = [:]
+        for batch in batches {
+            let row = batch.rows.first { $0.payload.count > StateStore.rowByteCountMax }
+            if let row { oversized[batch.group] = row }
+        }
+        guard oversized.count < batches.count else { return oversized }
+        try store.write(oversized.isEmpty ? batches : batches.filter { oversized[$0.group] == nil })
+        try store.writeBack()
+        return oversized
     }
 
     private func setRoom(_ hasRoom: Bool) {

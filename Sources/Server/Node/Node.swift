@@ -255,6 +255,8 @@ public actor Node: LoopActor {
             switch notice {
             case .damaged(let group, let what): onNotice(.stateDamaged(group, what: what))
             case .repaired(let group, let member): onNotice(.stateRepaired(group, from: member))
+            case .oversized(let group, let what):
+                onNotice(.work(.failed(work: "storing \(group)", reason: "\(what) is too large")))
             case .snapshot(let group, let notice): onNotice(.snapshot(group, notice))
             case .handedOver(let group, let target, let lacking):
                 onNotice(.handedOver(group, to: target, lacking: lacking))

@@ -80,8 +80,9 @@ struct SQLRun: ~Copyable {
             sqlite3_bind_blob64(handle, parameter, bytes.baseAddress, UInt64(bytes.count), nil))
     }
 
-    /// Far below SQLite's own limit (1,000,000,000), far above any aggregate.
-    static let blobByteCountMax = 64 * 1024 * 1024
+    /// Far below SQLite's own limit (1,000,000,000). The largest row fits with the head of its
+    /// bundle, and after packing has added an eighth.
+    static let blobByteCountMax = StateStore.rowByteCountMax / 4 * 5
 
     /// Steps to the next row.
     ///

@@ -46,3 +46,8 @@ public struct StateBatch: Hashable, Sendable {
         AppliedState(group: group, index: appliedIndex, term: appliedTerm)
     }
 }
+
+extension StateStore {
+    /// The largest sealed payload of a row: snapshots and backups hold a row in memory as a whole.
+    public static let rowByteCountMax = 64 << 20
+}

@@ -70,9 +70,10 @@ package actor AsideKeeper: LoopActor, AskHandler {
     package var pausesAll: Bool { work.pausesAll }
 
     func reportMetrics(_ found: MetricRegistry) {
+        let oversizedCount = router.shards.count { $0.host.onLoop { $0.hasOversizedRow } }
         found.report(
             "sunny_work_set_aside", "Timers, jobs, requests and replicas that are set aside.",
-            list.held.count - list.pauseCount)
+            list.held.count - list.pauseCount + oversizedCount)
         found.report(
             "sunny_timer_pauses", "Merchants whose timers are paused, plus 1 for the whole node.",
             list.pauseCount + (pausesAll ? 1 : 0))
