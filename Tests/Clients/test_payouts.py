@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import stripe
 from support.console import join
-from support.demo import run
+from support.demo import Demo, run
 from support.hooks import hook_server
 from support.money import Merchant, advance, breaks, operate
 from support.waiting import eventually
@@ -153,6 +153,16 @@ def test_payouts_that_meet_leave_enough_for_a_refund(own_demo):
 
     with ThreadPoolExecutor(16) as pool:
         assert sum(pool.map(pay_out, range(16))) == 7000
+
+
+def test_a_statement_pays_more_payouts_than_an_entry_holds(own_demo: Demo) -> None:
+    shop = funded(own_demo)
+    # Each has 25 kB, and is written anew with the bank's line.
+    metadata = {f"key{number}": "x" * 500 for number in range(50)}
+    for _ in range(48):
+        shop.v1.payouts.create({"amount": 200, "currency": "usd", "metadata": metadata})
+    advance(own_demo, 2)
+    assert [it.status for it in shop.v1.payouts.list({"limit": 48})] == ["paid"] * 48
 
 
 def test_what_the_bank_does_with_payouts_to_new_accounts(own_demo):

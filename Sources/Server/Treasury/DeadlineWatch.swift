@@ -184,7 +184,8 @@ actor DeadlineWatch: LoopActor {
                 held.append(actor)
                 rows += await missing(of: replica.payment(id))
             }
-            if !rows.isEmpty { await treasury.store(rows) }
+            // A payment may have a break for each of its captures, refunds and disputes.
+            _ = await shard.proposeInParts(rows.map { .stored([$0]) })
             for actor in held { await actor.release() }
             treasury.leaveLane()
         }

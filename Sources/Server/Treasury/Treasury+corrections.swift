@@ -40,7 +40,7 @@ extension Treasury {
     func correct(_ id: PaymentID, note: String) async -> ClearingAnswer? {
         guard await replica.payment(id) != nil else { return .corrected(eventCount: nil) }
         shard.host.noteInUse(.risingShares)
-        var (actor, clearing) = await hold(id)
+        guard case (let actor, var clearing)? = try? await hold(id) else { return nil }
         clearing.correct()
         var isCommitted = true
         if let fact = clearing.fact {
@@ -64,7 +64,7 @@ extension Treasury {
         else { return .corrected(eventCount: nil) }
         // A restored shard sends nothing before it is opened.
         guard await !shard.isClosed else { return nil }
-        var (actor, clearing) = await hold(id)
+        guard case (let actor, var clearing)? = try? await hold(id) else { return nil }
         var isCommitted = true
         let surplus = clearing.payment.surpluses[number]
         // The refund or its refusal was lost, as the operator has found at the processor.
@@ -98,7 +98,7 @@ extension Treasury {
                 ClearingBreak.id(ofClose: attempt, in: id))
         else { return .noSuchBreak }
         guard await !shard.isClosed else { return nil }
-        let (actor, held) = await hold(id)
+        guard let (actor, held) = try? await hold(id) else { return nil }
         let payment = held.payment
         var outcome: Resending? =
             payment.closes(of: attempt).last?.isWaived == true

@@ -91,7 +91,12 @@ extension Treasury {
             now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
+        var gauge = EntryGauge(replica)
         for entry in entries {
+            if await gauge.isFull(with: intake.payments, breaks, intake.facts) {
+                end = entry.place
+                break
+            }
             do throws(LineFault) {
                 intake.subject = entry.line.reference
                 if source.isBank {
@@ -167,7 +172,7 @@ extension Treasury {
         intake.subject = place.payment.description
         let index =
             intake.payments.firstIndex { $0.actor.id == place.payment } ?? intake.payments.count
-        if index == intake.payments.count { intake.payments.append(await hold(place.payment)) }
+        if index == intake.payments.count { intake.payments.append(try await hold(place.payment)) }
         lost.prepare(
             &intake.payments[index].clearing, for: line, attempt: place.number, on: intake.day)
         try intake.payments[index].clearing.take(line, attempt: place.number)
@@ -212,11 +217,14 @@ extension Treasury {
         place.flatMap { shard.holds($0.payment.stem.slot) ? $0 : nil }
     }
 
-    func hold(_ id: PaymentID) async -> (TransactionActor, PaymentClearing) {
+    /// Throws for a payment that is gone: during the wait for its lane, a split or the retention
+    /// pass of a later leader may have removed it.
+    func hold(_ id: PaymentID) async throws(LineFault) -> (TransactionActor, PaymentClearing) {
         let actor = await shard.transaction(id)
         await actor.hold()
         guard let payment = await replica.payment(id) else {
-            preconditionFailure("\(id) is in an index and does not exist")
+            await actor.release()
+            throw .broken(.missingWithUs, "its payment is gone")
         }
         let link = payment.attempts.last.flatMap { shard.routing.links?.options(of: $0.trace.link) }
         var context = DecisionContext(
@@ -262,7 +270,10 @@ extension Treasury {
                 let changed = recorded.changed,
                 changed.advanced(byMilliseconds: Self.cutOverMargin) < cutOver
             else { return }
-            var (actor, clearing) = await treasury.hold(recorded.payment.id)
+            guard case (let actor, var clearing)? = try? await treasury.hold(recorded.payment.id)
+            else {
+                return
+            }
             if clearing.payment.version == recorded.payment.version { clearing.failUnknownSale() }
             if let fact = clearing.fact { _ = await treasury.shard.proposeCertainly([fact]) }
             await actor.release()

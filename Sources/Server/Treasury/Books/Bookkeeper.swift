@@ -155,7 +155,12 @@ struct Bookkeeper {
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
         var (closed, returned) = ([MoneyRow](), Set<String>())
+        var gauge = EntryGauge(replica)
         for entry in entries {
+            if await gauge.isFull(with: held, breaks) {
+                end = entry.place
+                break
+            }
             let line = entry.line
             var subject = line.id
             var suspended = account
@@ -236,7 +241,7 @@ struct Bookkeeper {
         }
         subject = payment.id.description
         let index = held.firstIndex { $0.actor.id == payment.id } ?? held.count
-        if index == held.count { held.append(await treasury.hold(payment.id)) }
+        if index == held.count { held.append(try await treasury.hold(payment.id)) }
         let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
             line, in: held[index].clearing, attempt: place.number)
         let prefixes = shard.routing.directory.connector(of: link.name).abilities.casePrefixes
@@ -278,9 +283,7 @@ struct Bookkeeper {
             if !isTrial, before.amountReceived != payment.amountReceived {
                 await shard.billing?.recount(payment)
             }
-            if let session = payment.terms.details.session, before.status != payment.status,
-                payment.attempts.last?.isRegional == true
-            {
+            if let session = clearing.changedSession {
                 facts += await shard.sessions.follow(
                     session, CheckoutProgress(payment), after: CheckoutProgress(before))
             }

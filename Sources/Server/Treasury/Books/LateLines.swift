@@ -87,7 +87,9 @@ struct LateLines {
         let number = place.number
         let keeper = Bookkeeper(treasury: treasury)
         var account = await keeper.account(source)
-        var (actor, clearing) = await treasury.hold(place.payment)
+        guard case (let actor, var clearing)? = try? await treasury.hold(place.payment) else {
+            return
+        }
         let now = shard.clock.now(isLive: link.isLive)
         let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
             line, in: clearing, attempt: number)

@@ -20,7 +20,9 @@ struct NoticeKeeper {
         defer { treasury.leaveLane() }
         // The payment may have been removed during the wait for the lane.
         guard await replica.payment(place.payment) != nil else { return false }
-        var (actor, clearing) = await treasury.hold(place.payment)
+        guard case (let actor, var clearing)? = try? await treasury.hold(place.payment) else {
+            return false
+        }
         let payment = clearing.payment
         let id = isOwn ? notice.breakID(in: payment) : "\(payment.id):other-account"
         let known = await replica.clearingBreak(id)

@@ -44,7 +44,7 @@ struct Adjuster {
                 refusal = .refused("there is no such payment")
                 break
             }
-            var (actor, clearing) = await treasury.hold(id)
+            guard case (let actor, var clearing)? = try? await treasury.hold(id) else { return nil }
             held = actor
             do {
                 adjustment = try clearing.take(booking)

@@ -321,7 +321,9 @@ struct BreakDesk {
             return await commit([next.fact(after: payout), .stored(rows)], isTrial) ? done : nil
         }
         guard let payment = await payment(of: found) else { return .refused("its payment is gone") }
-        var (actor, clearing) = await treasury.hold(payment.id)
+        guard case (let actor, var clearing)? = try? await treasury.hold(payment.id) else {
+            return nil
+        }
         var answer: BreakAnswer?
         do throws(LineFault) {
             try clearing.fail(found)

@@ -199,7 +199,12 @@ struct Inbox {
         let entries = portion.entries.filter { $0.place >= file.place }
         var counter = await RowCounter(
             entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
+        var gauge = EntryGauge(replica)
         for entry in entries {
+            if await gauge.isFull(with: intake.payments, rows, intake.facts) {
+                end = entry.place
+                break
+            }
             let (mark, id) = (entry.line.mark, "\(file.id):\(entry.place + 1)")
             let isDoubtful = counter.isDoubtful(mark)
             let isAwaited = isDoubtful ? await awaits(entry.line, &intake) : false
@@ -288,9 +293,9 @@ struct Inbox {
 
     private func awaits(_ row: ForeignLine, _ intake: inout Intake) async -> Bool {
         guard case .acquirer(let line) = row.content, let lookup = line.lookup,
-            let place = await treasury.attempt(of: lookup, at: source.name)
+            let place = await treasury.attempt(of: lookup, at: source.name),
+            let index = try? await hold(place.payment, in: &intake)
         else { return false }
-        let index = await hold(place.payment, in: &intake)
         return intake.payments[index].clearing.awaits(
             line, minutesAhead: source.mapping?.minutesAhead ?? 0)
     }
@@ -356,17 +361,18 @@ struct Inbox {
             BookSource(link: source.name, merchant: nil).made(
                 payment.attempts[place.number], of: payment, named: line.reference)
         else { throw .broken(.missingWithUs, "a line \(line.kind.rawValue) of \(line.amount) eur") }
-        let index = await hold(place.payment, in: &intake)
+        let index = try await hold(place.payment, in: &intake)
         return try intake.payments[index].clearing.take(&line, attempt: place.number)
     }
 
     /// Returns its place among the payments of the intake.
-    private func hold(_ payment: PaymentID, in intake: inout Intake) async -> Int {
+    private func hold(_ payment: PaymentID, in intake: inout Intake) async throws(LineFault) -> Int
+    {
         intake.subject = payment.description
         if let index = intake.payments.firstIndex(where: { $0.actor.id == payment }) {
             return index
         }
-        intake.payments.append(await treasury.hold(payment))
+        intake.payments.append(try await treasury.hold(payment))
         return intake.payments.count - 1
     }
 
@@ -393,7 +399,7 @@ struct Inbox {
                 .missingWithUs,
                 "a line \(line.kind.rawValue) of \(line.gross.units) \(line.gross.currency)")
         }
-        let index = await hold(place.payment, in: &intake)
+        let index = try await hold(place.payment, in: &intake)
         if case .host(let host)? = own {
             money.prepare(
                 &intake.payments[index].clearing, for: host, attempt: place.number, on: day)

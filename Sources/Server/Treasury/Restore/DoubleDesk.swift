@@ -56,8 +56,8 @@ struct DoubleDesk {
     }
 
     /// False when there is no more to check. In the lane.
-    private func checkPage() async -> Bool {
-        let page = await rows(of: WatchedCharge.uncheckedList)
+    private func checkPage(limit: Int = pageSize) async -> Bool {
+        let page = await rows(of: WatchedCharge.uncheckedList, limit: limit)
         var (changed, breaks) = ([String: WatchedCharge](), [PaymentID: ClearingBreak]())
         var cancels: [PaymentID: ClearingBreak] = [:]
         for var row in page {
@@ -96,7 +96,12 @@ struct DoubleDesk {
         let found = all.sorted { $0.id < $1.id }.map(MoneyRow.break)
         let facts = changed.values.sorted { $0.id < $1.id }.map(\.fact)
         guard !facts.isEmpty else { return false }
-        return await shard.proposeCertainly(facts + (found.isEmpty ? [] : [.stored(found)]))
+        let entry = facts + (found.isEmpty ? [] : [.stored(found)])
+        // Each charge may be the twin of a thousand lost ones.
+        if page.count > 1, entry.reduce(0, { $0 + $1.encoded.count }) > EntryParts.byteCountMax {
+            return await checkPage(limit: max(1, page.count / 10))
+        }
+        return await shard.proposeCertainly(entry)
     }
 
     private func twins(of row: WatchedCharge, on side: WatchedCharge.Side, _ page: [WatchedCharge])
@@ -316,7 +321,7 @@ struct DoubleDesk {
         }
         let (gone, kept) = isLost ? (id, other) : (other, id)
         let others = await replica.openBreaks().filter { $0.id != found.id }
-        let (actor, clearing) = await treasury.hold(gone)
+        guard let (actor, clearing) = try? await treasury.hold(gone) else { return nil }
         let payment = clearing.payment
         let mark = MetadataEntry(key: Payment.doubleKey, value: found.id)
         let command: PaymentCommand =

@@ -148,7 +148,7 @@ struct LostMoney {
         async throws(LineFault)
     {
         guard await replica.payment(place.payment) != nil else { return }
-        var (actor, clearing) = await treasury.hold(place.payment)
+        var (actor, clearing) = try await treasury.hold(place.payment)
         edit(&clearing)
         let facts = await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
         let isCommitted = facts.isEmpty ? true : await shard.proposeCertainly(facts)
