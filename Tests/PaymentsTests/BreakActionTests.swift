@@ -236,6 +236,18 @@ private struct Desk {
         #expect(throws: LineFault.self) { try clearing.fail(found) }
     }
 
+    @Test("failing a deferral is refused where the payment has a hold to reverse")
+    func failedDeferralWithHold() throws {
+        let walk = Walk.standing(in: .requiresCapture)
+        var clearing = PaymentClearing(walk.payment, in: walk.context)
+        let found = try Desk().found(HeldOrder.deferral(walk.payment.id).breakID)
+        #expect(throws: LineFault.broken(.state, "the payment would have to send a message first"))
+        {
+            try clearing.fail(found)
+        }
+        #expect(clearing.events.isEmpty)
+    }
+
     @Test("the line of a pending refund that an operator has failed is a break")
     func failedPendingRefund() throws {
         var desk = try Desk()

@@ -186,7 +186,9 @@ public struct PaymentClearing: Sendable {
     mutating func run(_ command: PaymentCommand) throws(LineFault) {
         var traces = TraceAllocator(shard: 0, next: 0)
         let decision = payment.decide(command, in: context, traces: &traces)
-        precondition(traces.next == 0, "a line made \(payment.id) send a message")
+        guard traces.next == 0 else {
+            throw .broken(.state, "the payment would have to send a message first")
+        }
         for event in try decision.mapError(Self.fault).get() { add(event) }
     }
 
