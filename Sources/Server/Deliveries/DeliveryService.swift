@@ -552,14 +552,25 @@ package actor DeliveryService: DeliveryRole {
         var rest = outboxes.filter { $0.value.isChanged }.keys.sorted()[...]
         while !rest.isEmpty, !shard.hasEnded {
             // Read for each entry, as another flush may have committed newer progress meanwhile.
-            var (part, byteCount) = ([DeliveryProgress](), 0)
-            while byteCount < EntryParts.byteCountMax, let id = rest.popFirst() {
-                guard let outbox = outboxes[id], outbox.isChanged else { continue }
+            let part = Self.takePart(of: &rest) { id in
+                guard let outbox = outboxes[id], outbox.isChanged else { return nil }
                 outbox.isChanged = false
-                part.append(outbox.progress)
-                byteCount += outbox.progress.encoded.count
+                return outbox.progress
             }
             if !part.isEmpty { _ = await shard.proposeCertainly([.delivered(part)]) }
         }
+    }
+
+    /// Takes the changed progress of as many endpoints as fill one entry.
+    package static func takePart(
+        of rest: inout ArraySlice<EndpointID>, _ takeChange: (EndpointID) -> DeliveryProgress?
+    ) -> [DeliveryProgress] {
+        var (part, byteCount) = ([DeliveryProgress](), 0)
+        while byteCount < EntryParts.byteCountMax, let id = rest.popFirst() {
+            guard let progress = takeChange(id) else { continue }
+            part.append(progress)
+            byteCount += progress.encoded.count
+        }
+        return part
     }
 }
