@@ -250,6 +250,15 @@ func readsJoiningNode() throws {
     #expect(failure(of: text)?.what.contains("there is no other node to join") == true)
 }
 
+@Test("Founders begin no cluster under a rule that needs a node without an id")
+func refusesFounding() throws {
+    let text = sound.replacing("  tls:", with: "  placements:\n    - {shards: 4, home: ap}\n  tls:")
+    #expect(try NodeFile(path: "n.yaml", text: text).plan.founding(shardCount: 4) != nil)
+    let plan = try NodeFile(path: "n.yaml", text: text.replacing("      id: 7\n", with: "")).plan
+    #expect(plan.foundingProblem?.contains("rule 1 of cluster.placements") == true)
+    #expect(plan.foundingSeat(shardCount: 4, token: 1) == nil)
+}
+
 @Test("The file of a node that joins is like the others', with what is its own")
 func writesJoiningFile() throws {
     let file = try NodeFile(path: "/etc/node.yaml", text: sound)

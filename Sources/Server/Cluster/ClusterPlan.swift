@@ -105,14 +105,26 @@ public struct ClusterPlan: Hashable, Sendable {
         return own.profile.jurisdiction
     }
 
-    /// The cluster's founding, if this node is part of it.
+    private var founders: [NodeRecord] {
+        nodes.compactMap { node in node.id.map { NodeRecord(id: $0, profile: node.profile) } }
+    }
+
+    /// The reason why this founder cannot begin a cluster. Its file is valid all the same: in a
+    /// running cluster, nodes that have joined may keep a rule.
+    public var foundingProblem: String? {
+        let place = givenSets.firstIndex {
+            $0.rule.problem(among: founders, wanted: replicaCount) != nil
+        }
+        guard let place, own.id != nil else { return nil }
+        return "the nodes with an id cannot keep rule \(place + 1) of cluster.placements: "
+            + "give more nodes an id, or change the rule"
+    }
+
+    /// The cluster's founding, if this node is part of it and there is no `foundingProblem`.
     ///
     /// - Parameter isOlder: a cluster from before the topology: each of its groups has all nodes.
     public func founding(shardCount: Int, isOlder: Bool = false) -> Founding? {
-        guard own.id != nil else { return nil }
-        let founders = nodes.compactMap { node in
-            node.id.map { NodeRecord(id: $0, profile: node.profile) }
-        }
+        guard own.id != nil, foundingProblem == nil else { return nil }
         if isOlder, !hasPlacements, founders.count <= Topology.replicaCountMax {
             return Founding(
                 everywhere: founders, shardCount: shardCount, replicaCount: replicaCount)

@@ -50,8 +50,11 @@ public enum NodeSeat: Sendable {
             return .found(seat)
         }
         let isOlder = try hasJournal(folder, files)
+        guard configuration.plan.isUnnamed || files.exists(markPath(in: folder)) || isOlder else {
+            return .mustJoin
+        }
+        if let problem = configuration.plan.foundingProblem { throw .founding(problem) }
         guard
-            configuration.plan.isUnnamed || files.exists(markPath(in: folder)) || isOlder,
             let seat = configuration.plan.foundingSeat(
                 shardCount: configuration.shardCount, token: random.next() | 1,
                 isOlder: isOlder)

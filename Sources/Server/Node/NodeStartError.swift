@@ -22,6 +22,8 @@ public enum NodeStartError: Error, Sendable, CustomStringConvertible {
     case journalIsGone
     /// The node's place in the cluster cannot be read or written.
     case seat(String)
+    /// The founders cannot keep a placement rule.
+    case founding(String)
     /// The data folder is another node's.
     case foreignFolder(String)
     /// The state was found to differ from that of a majority.
@@ -64,6 +66,7 @@ public enum NodeStartError: Error, Sendable, CustomStringConvertible {
                 + "folder, or remove all of it to join as a new member"
         case .seat(let reason):
             "the node's place in the cluster, the file seat, cannot be used: \(reason)"
+        case .founding(let problem): problem
         case .foreignFolder(let owner):
             "the data folder belongs to \(owner); name this node's own"
         case .stateDiffers(let found):

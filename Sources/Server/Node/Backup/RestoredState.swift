@@ -42,6 +42,7 @@ package struct RestoredState {
         _ configuration: NodeConfiguration, from source: any RestoreSource, into store: StateStore,
         _ vault: NodeVault, random: any RandomSource
     ) throws {
+        if let problem = configuration.plan.foundingProblem { throw ArchiveError(problem) }
         guard let own = configuration.plan.own.id,
             let founding = configuration.plan.founding(shardCount: configuration.shardCount)
         else {
