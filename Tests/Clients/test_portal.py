@@ -280,3 +280,11 @@ def test_flows(club: Club) -> None:
     assert SAVED in member.visit(portal, **cancel).send().words
     with pytest.raises(stripe.InvalidRequestError, match="already set to be cancel"):
         member.session(portal, **cancel)
+
+
+def test_another_merchants_configuration_is_not_updated(demo: Demo, shop: Merchant) -> None:
+    features = {"invoice_history": {"enabled": True}}
+    foreign = Merchant(demo).v1.billing_portal.configurations.create({"features": features})
+    with pytest.raises(stripe.InvalidRequestError, match="No such configuration") as refused:
+        shop.v1.billing_portal.configurations.update(foreign.id, {"active": False})
+    assert (refused.value.http_status, refused.value.code) == (404, "resource_missing")
