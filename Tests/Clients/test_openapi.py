@@ -92,6 +92,20 @@ def test_every_endpoint_is_documented() -> None:
     assert documented_routes() == {route for _, route in routes}
 
 
+def test_an_unknown_id_that_reaches_its_shard_is_refused(own_demo: Demo) -> None:
+    """Generated ids are malformed, and so are refused before any shard sees them."""
+    stem = own_demo.get("/v1/account").json["id"].removeprefix("acct_")[:-6] + "Absent"
+    statuses: dict[str, int] = {}
+    for method, path in (route.split() for route in sorted(documented_routes())):
+        for prefix, collection in COLLECTIONS.items():
+            if path.startswith(f"/v1/{collection}/{{") and prefix != "acct":
+                target = re.sub(r"\{\w+\}", f"{prefix}_{stem}", path)
+                answer = own_demo.send(method, target, {} if method == "POST" else None)
+                statuses[f"{method} {target}"] = answer.status
+    assert len(statuses) > 80
+    assert {route: it for route, it in statuses.items() if it not in (400, 404)} == {}
+
+
 @pytest.fixture
 def hooks() -> Iterator[HookServer]:
     with hook_server() as server:
