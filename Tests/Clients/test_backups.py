@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -246,3 +247,42 @@ def test_a_bucket_that_is_slow_cut_and_busy_gets_whole_backups_which_expire(site
         assert "NoSuchBucket" in refused(69, "backup", "list", "--config", *copy.files)
         keys.write_text(keys.read_text().replace("a/secret", "b/secret"))
         assert "SignatureDoesNotMatch" in refused(69, "backup", "list", "--config", *copy.files)
+
+
+def test_an_hsms_first_key_goes_to_a_bucket_and_verify_needs_a_copy(site: Site) -> None:
+    keys = site.folder / "credentials"
+    keys.write_text(
+        f"aws_access_key_id={CREDENTIALS.access_key}\n"
+        f"aws_secret_access_key={CREDENTIALS.secret_key}\naws_session_token={CREDENTIALS.token}\n"
+    )
+    cluster = SiteCluster(site, vault={"pkcs11": {"folder": "vault"}})
+    config = ["--config", *cluster.files]
+    with bucket_server("keys") as front:
+
+        def copies() -> list[str]:
+            return re.findall("<Key>(.*?)<", requests.get(f"{front.behind}/keys", timeout=30).text)
+
+        bucket = {"destination": "s3://keys/of/shop", "endpoint": front.url, "region": REGION}
+        bucket["credentials_file"] = str(keys)
+        cluster.configure(*cluster.files, backup=cluster.sections["backup"] | {"keyring": bucket})
+        must("vault", "init", *config)
+        keyring = cluster.shop / "eu-1/vault/keyring"
+        oldest = keyring.read_bytes()
+        cluster.start()
+        [first] = copies()
+        refused(75, "vault", "rotate", "--timeout", 0, *cluster.asked)
+        eventually(lambda: "key activated" in cluster.log("eu-1"), within=60)
+        [second] = copies()
+        assert second != first and front.wrong_signatures == []
+        verify = ["backup", "verify", cluster.back_up(), *config]
+        cluster.kill("eu-1")
+
+        newest = keyring.read_bytes()
+        keyring.write_bytes(oldest)
+        assert must(*verify)["is_keyring_kept"]
+        keyring.write_bytes(newest)
+        bucket["destination"] = "s3://keys/empty"
+        cluster.configure(*cluster.files, backup=cluster.sections["backup"] | {"keyring": bucket})
+        assert "no saved keyring" in refused(1, *verify)
+        must("backup", "keyring", site.folder / "safe", *config)
+        assert "is whole" in refused(0, *verify)

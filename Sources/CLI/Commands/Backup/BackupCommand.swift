@@ -180,12 +180,12 @@ struct BackupVerifyCommand: ParsableCommand {
 
             Without an id, the command reads the newest backup and the log after it, as restore \
             --latest would. The cluster may be running. Exit code 1 when an object is missing, \
-            truncated or modified. The error names the first such object.
+            truncated or modified. The error names the first such object. Exit code 1 also when \
+            no saved keyring has the key that a restore needs.
             """)
 
     private static let missingCopy =
-        "no copy of the present keyring is recorded, so the safe may not open this backup: "
-        + "run sunny backup keyring"
+        "no copy of the present keyring is recorded: run sunny backup keyring"
 
     @Argument(help: "The backup's id. [default: the newest]")
     var id: String?
@@ -194,10 +194,13 @@ struct BackupVerifyCommand: ParsableCommand {
 
     func run() throws {
         var progress = ByteProgress()
-        let report = try shelf.read { shelf in
+        var recovery = KeptKeyring.Recovery.unknown
+        let report = try shelf.read { [config = shelf.config] shelf in
             let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
             var report = BackupReport(backup)
             report.isKeyringKept = try shelf.keptKeyring.isCurrent()
+            recovery = try shelf.keptKeyring.recovery(
+                with: ConfigurationFile.read(config).savedKeyrings())
             guard id != nil else {
                 let end = try shelf.verifyLatest(with: backup) { progress.add($0, "reading") }
                 report.latest = end.map(CivilText.text)
@@ -208,9 +211,15 @@ struct BackupVerifyCommand: ParsableCommand {
             }
             return report
         }
+        guard recovery != .impossible else {
+            throw CommandFailure(
+                .failed, "backup \(report.id) is undamaged, but no saved keyring can restore it",
+                remedy: "run sunny backup keyring, or check backup.keyring.destination")
+        }
+        let verdict = recovery == .possible ? "whole" : "readable with this node's keys"
         output.tell(
             report,
-            "backup \(report.id) is whole: \(ByteProgress.text(progress.count))"
+            "backup \(report.id) is \(verdict): \(ByteProgress.text(progress.count))"
                 + (report.latest.map { "; so is the log after it, up to \($0)" } ?? ""),
             warning: report.isKeyringKept == true ? nil : Self.missingCopy)
     }

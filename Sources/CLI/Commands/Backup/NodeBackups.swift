@@ -2,6 +2,7 @@ import Archive
 import CommandKit
 import ConfigText
 import Environment
+import Keyring
 import Node
 import Settings
 import Transport
@@ -17,6 +18,11 @@ extension NodeFile {
             let reason = (error as? CommandFailure)?.what ?? "\(error)"
             Console.complain("sunny: warning: backup.keyring.destination is not used: \(reason)")
         }
+    }
+
+    /// The copies that the keyring's destination gives now; nil without a destination.
+    func savedKeyrings() -> [Keyring]? {
+        do { return try keyringDestination(isNode: false)?.copies() } catch { return [] }
     }
 
     /// Runs `body` on the backups at this node's destination, and explains its errors.

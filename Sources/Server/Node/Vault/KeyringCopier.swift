@@ -36,6 +36,8 @@ actor KeyringCopier: LoopActor {
     private static let patience = Duration.seconds(20)
     /// Shorter than the pause of rounds at rest, so that each of them retries.
     private static let retryPause = Duration.seconds(5)
+    /// Time for a second attempt.
+    private static let firstPatience = Duration.seconds(10)
     /// A lost copy is written again after this time. A check costs three requests.
     private static let checkPause = Duration.seconds(60)
 
@@ -66,6 +68,18 @@ actor KeyringCopier: LoopActor {
             _ = Task { await self.copy(keyring, parts, mayWrite: mayWrite) }
         }
         return known?.isKept == true
+    }
+
+    /// Waits for the copy of an HSM's first key, which is active from its beginning. A destination
+    /// that fails delays the node only briefly, and then raises its alert.
+    func keepFirstKey() async {
+        let (keyring, end) = (environment.vault.keys.keyring, loop.now + Self.firstPatience)
+        guard environment.vault.vault.isHardware, keyring.newest.number == 1,
+            environment.keyringCopies?.destination != nil
+        else { return }
+        while !keep(keyring, mayWrite: true), loop.now < end {
+            await loop.sleep(for: .milliseconds(50))
+        }
     }
 
     /// Returns the destination's error. A write that hangs goes on, and no other begins meanwhile.
