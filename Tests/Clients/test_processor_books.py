@@ -304,6 +304,9 @@ def test_an_account_that_changes_its_payee_settles_each_payment_once(
         processor.control("settle")
         listing = partial(must, "settlement", "list", *cluster.asked)
         eventually(lambda: [it["read_through"] for it in listing()["accounts"]] == [2, 2])
+        both = [sums for it in listing()["accounts"] for sums in it["sums"]]
+        assert sum(it["fees"] + it["paid_out"] for it in both) == sum(settled().values()), both
+        assert [sum(it[name] for it in both) for name in ("carried", "unexplained")] == [0, 0]
         assert must("settlement", "breaks", *cluster.asked) == []
         must("reconcile", *cluster.asked)
 

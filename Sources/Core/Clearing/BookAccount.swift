@@ -50,8 +50,11 @@ public struct BookSource: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The ledger account of lines that the sibling settles. Those of the gateway's payments are
-    /// kept apart, for `BookAccount.hasGatewaysPayments`.
-    public var siblingsAccount: LedgerAccount { merchant == nil ? .suspense : .merchantPending }
+    /// kept apart, for `BookAccount.hasGatewaysPayments`: only money that comes in, or a refund
+    /// would cancel that mark.
+    public func account(ofSiblings line: BookLine) -> LedgerAccount {
+        merchant != nil && line.gross.units > 0 ? .merchantPending : .carried
+    }
 }
 
 /// A shard's part of the books of one account at a processor, with its position in the batches.
@@ -94,7 +97,10 @@ public struct BookAccount: Hashable, Sendable {
             return money
         }
         let net = try money(line.net)
-        let exchanged = try money(BookAmount(line.net.units + line.fee, line.net.currency))
+        // The source that settles a payment's line books its fee.
+        let isSiblings = line.kind.account == nil && [.carried, .merchantPending].contains(account)
+        let fee = isSiblings ? 0 : line.fee
+        let exchanged = try money(BookAmount(line.net.units + fee, line.net.currency))
         // Only the line of a payment has a gross amount that was checked.
         let isOfPayment = account == .processorClearing || account == .acquirerReceivable
         var (gross, account) = (isOfPayment ? try money(line.gross) : exchanged, account)
@@ -117,7 +123,7 @@ public struct BookAccount: Hashable, Sendable {
     /// Whether its batches had money of payments that were paid to the gateway.
     public var hasGatewaysPayments: Bool {
         guard let source = BookSource(cursor.source) else { return false }
-        let account = source.merchant == nil ? .processorClearing : source.siblingsAccount
+        let account: LedgerAccount = source.merchant == nil ? .processorClearing : .merchantPending
         return books.values.contains { $0[account] != 0 }
     }
 
@@ -141,6 +147,14 @@ extension BookAmount {
             amount < 1 << 52
         else { return nil }
         return Money(minorUnits: units.signum() * amount, currency: currency)
+    }
+}
+
+extension BookLine {
+    /// The line for a source whose sibling books the account's own fees, reserves and payouts. It
+    /// keeps its turn and its net amount, so the batch keeps its order and its balance.
+    public var leftToSibling: BookLine {
+        kind.account == nil ? self : BookLine(.carried, reference: reference, id: id, net: net)
     }
 }
 

@@ -225,8 +225,9 @@ package struct SettlementPage: Codable, Sendable {
             return Account.Sums(
                 currency: currency.code,
                 payments: 0 &- sum(.processorClearing, .acquirerReceivable),
-                fees: sum(.processorFees), reserve: sum(.processorReserve), carried: sum(.carried),
-                converted: sum(.conversion), unexplained: 0 &- sum(.suspense, .merchantPending),
+                fees: sum(.processorFees), reserve: sum(.processorReserve),
+                carried: sum(.carried, .merchantPending),
+                converted: sum(.conversion), unexplained: 0 &- sum(.suspense),
                 paidOut: sum(.bank))
         }
     }

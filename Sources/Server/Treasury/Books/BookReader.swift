@@ -212,7 +212,8 @@ actor BookReader: LoopActor {
                 continue
             }
             let summary = batch?.summary(of: client.source, number: 0)
-            guard let entries = await sort(batch?.lines ?? [], of: client.source) else {
+            let lines = batch.map { client.lines(of: $0) } ?? []
+            guard let entries = await sort(lines, of: client.source) else {
                 isUnfinished = true
                 continue
             }

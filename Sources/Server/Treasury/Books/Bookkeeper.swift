@@ -231,10 +231,7 @@ struct Bookkeeper {
             source.made(payment.attempts[place.number], of: payment, named: reference)
         else {
             if source.disowns(line) { return .suspense }
-            if await isSiblings(line, at: source) {
-                // Only money that comes in marks the account, or a refund would cancel the mark.
-                return line.gross.units > 0 ? source.siblingsAccount : .suspense
-            }
+            if await isSiblings(line, at: source) { return source.account(ofSiblings: line) }
             let amount = line.gross.money(in: link.currencies)?.minorUnits ?? line.gross.units
             throw .broken(
                 .missingWithUs, "a line \(line.kind.rawValue) of \(amount) \(line.gross.currency)")

@@ -45,18 +45,39 @@ package struct BooksClient: Sendable {
     /// Such a copy is read only if one of them has met payments of the gateway, from before a
     /// change of `paid_to`. Any other would book the merchant's fees and payouts as the gateway's.
     package var sourcesOfCopy: [BookSource]? {
+        guard link.payee == .merchant, source.merchant == nil else { return nil }
+        let same = sharers
+        return same.count > 1
+            ? same.map { BookSource(link: link.name, merchant: $0.merchant) } : nil
+    }
+
+    /// The link's own credential, and the merchants' that have the same key.
+    private var sharers: [(merchant: MerchantID?, since: Timestamp)] {
         let credentials = directory.credentials
-        guard link.payee == .merchant, source.merchant == nil,
-            let own = credentials.credential(of: link.name, merchant: nil)
-        else { return nil }
-        let same = credentials.accounts(of: link.name).filter { merchant, _ in
+        guard let own = credentials.credential(of: link.name, merchant: nil) else { return [] }
+        return credentials.accounts(of: link.name).filter { merchant, _ in
             guard let other = credentials.credential(of: link.name, merchant: merchant)
             else { return false }
             return other.account == own.account
                 && other.apiKey.reveal { key in own.apiKey.reveal { $0 == key } }
         }
-        return same.count > 1
-            ? same.map { BookSource(link: link.name, merchant: $0.merchant) } : nil
+    }
+
+    /// A batch's lines as this source books them. Loop only.
+    ///
+    /// If the link and a merchant share an account, its fees and payouts are the merchant's. An
+    /// older credential of the link keeps those through the first day of the merchant's. The rule
+    /// ignores `paid_to`, as the two may read one batch on either side of a change.
+    func lines(of batch: ProcessorBatch) -> [BookLine] {
+        let same = sharers
+        guard let start = same.first(where: { $0.merchant == nil })?.since,
+            same.contains(where: { $0.merchant == source.merchant })
+        else { return batch.lines }
+        let isMerchants = same.contains { merchant, since in
+            merchant != nil && (since <= start || CivilDay(since) < batch.day)
+        }
+        return isMerchants == (source.merchant != nil)
+            ? batch.lines : batch.lines.map(\.leftToSibling)
     }
 
     package func batch(after last: String?, from start: Timestamp? = nil) async throws(BooksFault)
