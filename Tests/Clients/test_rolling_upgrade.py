@@ -79,6 +79,17 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
     demo.assert_reconciled()
     load.check(across_releases=OLD != binary())
 
+    # An older release's hold, whose confirmation was interrupted once the version had risen.
+    must("cluster", "flags", "unset", "state_checksums")
+    for flag in (("state_checksums", "on"), ("rebalancing", "off"), ("rebalancing", "off")):
+        must("cluster", "flags", "set", *flag)
+    eventually(lambda: len(set_flags()) == 2)
+    assert must("cluster", "upgrade", "--confirm")["state"] == "confirmed"
+    eventually(
+        lambda: [(it["name"], it["is_on"]) for it in set_flags()] == [("rebalancing", False)]
+    )
+    assert "no upgrade waits" in refused(64, "cluster", "upgrade", "--confirm")
+
 
 @pytest.mark.long
 def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
