@@ -395,6 +395,21 @@ def test_a_share_moves_and_goes_back_with_its_changes(shop: Shop) -> None:
 
 
 @pytest.mark.long
+def test_cleared_metadata_at_stripe_ends_no_subscription(shop: Shop) -> None:
+    one, old = shop.there.subscribe(), shop.old_endpoint()
+    path = f"subscriptions/{one['id']}"
+    shop.move("in")
+    shop.move("cut-over", "--old-endpoint", old, "--yes")
+    [own] = [it["id"] for it in shop.there.all("webhook_endpoints") if it["id"] != old]
+    for edited in (path, f"webhook_endpoints/{own}"):
+        assert not shop.there.post(edited, metadata="")["metadata"]
+    shop.move("back", "--yes")
+    assert [it.get(path)["cancel_at_period_end"] for it in (shop.there, shop.here)] == [False] * 2
+    assert [it["id"] for it in shop.there.all("webhook_endpoints")] == [old]
+    assert shop.findings() == {}
+
+
+@pytest.mark.long
 def test_the_console_starts_a_dry_run_and_shows_its_report(shop: Shop, browser: Browser) -> None:
     shop.there.subscribe()
     taxed = shop.there.subscribe(automatic_tax={"enabled": True})

@@ -25,6 +25,12 @@ package struct Aliases: Sendable {
         stem.text.hasSuffix(Alias.mark) ? await alias(stem)?.foreign : nil
     }
 
+    /// Whether the gateway has seen its marker on the object with this `Marker.name`.
+    func wasMarked(_ name: String?) async -> Bool {
+        guard let name else { return false }
+        return await alias(stem(for: name))?.foreign == name
+    }
+
     /// Also a deleted one.
     package func customer(_ foreign: String) async -> Customer? {
         let customer = await replica.customer(CustomerID(stem: stem(for: foreign)))

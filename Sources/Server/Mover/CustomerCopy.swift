@@ -121,7 +121,12 @@ struct CustomerCopy: Sendable {
         if withTransactions || read.balance != billing.balance
             || read.balance != handover?.copiedBalance ?? 0
         {
-            let transactions = try await calls.all(path + "/balance_transactions")
+            var transactions: [JSONValue] = []
+            for one in try await calls.all(path + "/balance_transactions") {
+                let isOwn = await source.aliases.wasMarked(Marker.name(of: one))
+                transactions.append(isOwn ? Marker(owner).restored(in: one) : one)
+            }
+            read.ownTransactions = transactions.filter(Marker(owner).isOn).compactMap(Marker.name)
             read.ownSum = Marker(owner).sum(of: transactions)
             // One of the gateway's may have come between the two reads.
             guard let last = transactions.first, Marker(owner).isOn(last) else { return read }
@@ -136,17 +141,30 @@ struct CustomerCopy: Sendable {
             [("expand[]", "discounts.source.coupon.applies_to")])
     }
 
-    /// The subscription with the coupons of its discounts, and with all its items.
+    /// The subscription with the coupons of its discounts, all its items, and its marker.
     func complete(_ listed: JSONValue) async throws(SourceFault) -> JSONValue {
         guard let foreign = listed.sourceID else { return listed }
         var json = listed
         if json["discounts"].elements.contains(where: { $0.text != nil }) {
             json = try await subscription(foreign) ?? json
         }
+        if await hasLostMarker(json, named: foreign) { json = Marker(owner).restored(in: json) }
         guard json["items"]["has_more"] == true else { return json }
         let items = try await source.calls.all("/subscription_items", [("subscription", foreign)])
         return .object(
             json.members.map { $0.name == "items" ? .init("items", ["data": .array(items)]) : $0 })
+    }
+
+    /// Whether a promised subscription still has the gateway's cancellation, without the marker.
+    private func hasLostMarker(_ json: JSONValue, named foreign: String) async -> Bool {
+        guard !Marker(owner).isOn(json), await source.aliases.wasMarked(Marker.name(of: json)),
+            let here: Subscription = await replica.stored(owner.stem(ofImported: foreign)),
+            case .promised = here.custody
+        else { return false }
+        let handover: Handover? = await replica.stored(here.customer.stem)
+        // The way back removes only the marker from one that the payer has canceled here.
+        if case .returning? = handover?.state { return here.cancellation == nil }
+        return true
     }
 
     /// Stripe has no list of mandates. A method's setup names its mandate, as its debits do.

@@ -92,7 +92,12 @@ struct Relay {
         let isAtSource = await shard.replica.customer(id)?.details?.billing.isAtSource == true
         let subscription = await subscription(of: event)
         let hasMoved = handover?.state ?? .atSource != .atSource && !isAtSource
-        if event.passes(customerHasMoved: hasMoved, custody: subscription?.custody) { return true }
+        let isOwnEnd =
+            await source.aliases.wasMarked(event.ending)
+            && subscription?.custody ?? .source != .source
+        if !isOwnEnd, event.passes(customerHasMoved: hasMoved, custody: subscription?.custody) {
+            return true
+        }
         // The fate of a dropped event may depend on a step that is still to come.
         guard isFollowed, handover?.isUnderway != true else { throw .silent }
         if let time = event.hiddenCancellation, let subscription, let name = event.subscription {

@@ -140,7 +140,9 @@ struct RelaySwitch {
     }
 
     private func list() async throws(SourceFault) -> SourceEndpoints {
-        SourceEndpoints(try await source.calls.all("/webhook_endpoints"), of: source.owner)
+        SourceEndpoints(
+            try await source.calls.all("/webhook_endpoints"), of: source.owner,
+            stored: move.relay.own?.id)
     }
 
     private func survey() async throws(SourceFault) -> Survey {

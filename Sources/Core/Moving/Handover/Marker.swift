@@ -13,6 +13,23 @@ public struct Marker: Sendable {
 
     public func isOn(_ object: JSONValue) -> Bool { object["metadata"][Self.key].text == value }
 
+    /// Names a subscription's planned end, or a balance transaction, by members that no user can
+    /// edit. The gateway stores the names of its own. Another cancellation has another time.
+    public static func name(of object: JSONValue) -> String? {
+        guard let id = object["id"].text else { return nil }
+        guard object["object"] == "subscription" else { return "marked_\(id)" }
+        guard object["cancel_at_period_end"] == true else { return nil }
+        return object["canceled_at"].integer.map { "marked_\(id)_\($0)" }
+    }
+
+    /// The object as if no user had removed or changed its marker.
+    public func restored(in object: JSONValue) -> JSONValue {
+        var metadata = object["metadata"].members.filter { $0.name != Self.key }
+        metadata.append(.init(Self.key, .string(value)))
+        let others = object.members.filter { $0.name != "metadata" }
+        return .object(others + [.init("metadata", .object(metadata))])
+    }
+
     /// Whether the subscription ends, or has ended, only because it was marked.
     public func ends(_ subscription: JSONValue) -> Bool {
         guard isOn(subscription), subscription["cancel_at_period_end"] == true else { return false }

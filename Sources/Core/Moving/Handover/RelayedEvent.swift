@@ -37,6 +37,9 @@ public struct RelayedEvent: Sendable {
         object["object"] == "subscription" ? object["id"].text : nil
     }
 
+    /// The `Marker.name` of its subscription's planned end.
+    public var ending: String? { subscription == nil ? nil : Marker.name(of: object) }
+
     /// Whether the gateway has made an object for its own payment, whose events it sends itself.
     public static func isOwn(_ object: JSONValue) -> Bool {
         ["sunny_reference", "sunny_merchant"].contains { object["metadata"][$0] != .null }

@@ -6,16 +6,24 @@ public import WebWire
 public struct SourceEndpoints: Sendable {
     private let all: [JSONValue]
     private let owner: MerchantMode
+    private let stored: String?
 
     /// In the metadata of the gateway's endpoint, for a restored cluster that lacks them.
     private static let (oldKey, hereKey) = ("sunny_old_endpoint", "sunny_endpoint")
 
-    public init(_ all: [JSONValue], of owner: MerchantMode) {
-        (self.all, self.owner) = (all, owner)
+    /// - Parameter stored: the id of the gateway's endpoint, if the move has one.
+    public init(_ all: [JSONValue], of owner: MerchantMode, stored: String?) {
+        (self.all, self.owner, self.stored) = (all, owner, stored)
+    }
+
+    /// One whose id was lost is known by its target. A user can remove the marker, or copy it.
+    private func isOwn(_ endpoint: JSONValue) -> Bool {
+        if let stored, endpoint["id"].text == stored { return true }
+        return endpoint["url"].text?.hasSuffix(path) == true
     }
 
     /// The endpoints that the gateway has registered.
-    public var own: [String] { all.filter(Marker(owner).isOn).compactMap { $0["id"].text } }
+    public var own: [String] { all.filter(isOwn).compactMap { $0["id"].text } }
 
     public func has(_ id: String) -> Bool { self[id] != .null }
     public func isEnabled(_ id: String) -> Bool { self[id]["status"] == "enabled" }
@@ -29,7 +37,7 @@ public struct SourceEndpoints: Sendable {
     public func listeners(besides old: String?, link: String) -> [String] {
         all.filter { one in
             let events = one["enabled_events"].elements.compactMap(\.text)
-            return one["status"] == "enabled" && !Marker(owner).isOn(one) && one["id"].text != old
+            return one["status"] == "enabled" && !isOwn(one) && one["id"].text != old
                 && one["url"].text?.contains("/notices/\(link)") != true
                 && events.contains {
                     ["*", "customer.subscription.", "entitlements."].contains(where: $0.hasPrefix)
@@ -44,7 +52,7 @@ public struct SourceEndpoints: Sendable {
         for order: MoveOrder, among endpoints: [WebhookEndpoint], known: Move.Relay.Names?
     ) -> Result<Move.Relay.Names, Move.Stop> {
         let old = self[order.oldEndpoint]
-        guard order.oldEndpoint == nil || old != .null && !Marker(owner).isOn(old) else {
+        guard order.oldEndpoint == nil || old != .null && !isOwn(old) else {
             return .failure(.noOldEndpoint)
         }
         let chosen = order.endpoint ?? known?.here
@@ -61,7 +69,7 @@ public struct SourceEndpoints: Sendable {
     /// The order that registers the gateway's endpoint anew, where the shop gets no events: a
     /// restore has lost the secret, or the endpoint is disabled or gone. Otherwise nil.
     public func mending(_ relay: Move.Relay, origin: String) -> MoveOrder? {
-        let found = all.first(where: Marker(owner).isOn) ?? .null
+        let found = all.first(where: isOwn) ?? .null
         let isWorking = relay.own.map { isEnabled($0.id) } ?? false
         switch relay {
         case .off: guard found != .null else { return nil }

@@ -15,6 +15,8 @@ public struct SourceCustomer: Sendable {
     public var mandates: [String: JSONValue] = [:]
     /// The sum of the gateway's own balance transactions; nil where they were not read.
     public var ownSum: Int64?
+    /// The `Marker.name` of each of those.
+    public var ownTransactions: [String] = []
 
     public init(_ foreign: String, _ customer: JSONValue) {
         (self.foreign, self.customer) = (foreign, customer)
