@@ -1,7 +1,7 @@
 # The owner still reaches its peers, but its packets to the acquirer vanish. Its echo test and its
 # probe fail while a peer's probe succeeds, so it hands the links over. The acquirer takes one
-# session, and frees it after ten seconds of silence. The links stay away from their home region
-# for as long as the route is lost.
+# session, and frees it after ten seconds of silence. The links stay away from their home region,
+# as a probe from there could end the new session.
 about: The node that holds the connection loses its route to the acquirer for a minute.
 expect: >
   Another node owns the links within 15 seconds, and payments succeed while the route stays lost.

@@ -1,13 +1,20 @@
 """A node that loses a route or a mount hands its duty to a node that has it."""
 
+import shutil
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+from support.guarded_host import DIALECT, Authority, GuardedHost, context_of
 from support.routes import LOSSES, ZONES, link_owner, outage
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
+
+IBAN = "DE02120300000000202051"
+ACCOUNT = {"name": "Shop", "iban": IBAN}
+MAC_KEY, CHECK_VALUE = "0123456789ABCDEFFEDCBA9876543210", "08D7B4"
 
 
 @pytest.mark.parametrize("how", LOSSES)
@@ -29,6 +36,11 @@ def unmount(point: Path) -> None:
 
 def leaders(cluster: SiteCluster) -> set[str | None]:
     return {shard.get("leader") for shard in cluster.page(cluster.names[0])["shards"]}
+
+
+def leader_of(merchant: str, cluster: SiteCluster) -> str:
+    slot, shards = int(merchant.removeprefix("acct_")[:3], 32), cluster.page("eu-1")["shards"]
+    return next(it.get("leader", "") for it in shards if slot <= int(it["slots"].split("-")[1]))
 
 
 def test_shards_go_to_the_only_node_with_the_archive(site: Site) -> None:
@@ -59,9 +71,7 @@ def test_a_payout_is_paid_through_the_only_node_with_the_banks_folder(site: Site
     eventually(lambda: any(it.amount for it in cluster.v1.balance.retrieve().available))
     payout = cluster.v1.payouts.create({"amount": 1000, "currency": "usd"}).id
 
-    slot, shards = int(merchant.removeprefix("acct_")[:3], 32), cluster.page("eu-1")["shards"]
-    number = next(it["shard"] for it in shards if slot <= int(it["slots"].split("-")[1]))
-    busy = (link_owner(cluster), shards[number].get("leader"))
+    busy = (link_owner(cluster), leader_of(merchant, cluster))
     able = next(name for name in cluster.names if name not in busy)
     del points[able]
     for point in points.values():
@@ -69,7 +79,7 @@ def test_a_payout_is_paid_through_the_only_node_with_the_banks_folder(site: Site
     asked = ["--admin", cluster.node_called(able)["admin"], "--operator", cluster.operator]
     eventually(lambda: link_owner(cluster) == able, within=60)
     must("clock", "advance", "1d", "--wait", 0, *asked)
-    eventually(lambda: cluster.page(able)["shards"][number].get("leader") == able, within=60)
+    eventually(lambda: leader_of(merchant, cluster) == able, within=60)
 
     def is_paid() -> bool:
         must("clock", "advance", "1d", *asked)
@@ -78,3 +88,91 @@ def test_a_payout_is_paid_through_the_only_node_with_the_banks_folder(site: Site
     eventually(is_paid, within=60)
     assert not any((point / "out").exists() for point in points.values())
     cluster.assert_reconciled()
+
+
+@pytest.mark.filterwarnings("ignore:.*TripleDES")
+def test_links_go_to_the_node_with_the_debit_folder_and_then_with_the_mac_key(site: Site) -> None:
+    cluster = SiteCluster(site, *ZONES, backup=None, vault={"pkcs11": {"folder": "vault"}})
+    files = dict(zip(cluster.ports, cluster.files, strict=True))
+    points = {name: site.folder / f"debits-at-{name}" for name in files}
+    (site.folder / "debits/in").mkdir(parents=True)
+    (dialect := site.folder / "host.yaml").write_text(DIALECT)
+    (component := site.folder / "component").write_text(MAC_KEY)
+    authority = Authority(site.folder, "hosts")
+    certificate, key = authority.issue("host", "host.test")
+    tls = {"authorities": str(authority.file), "server_name": "host.test"}
+    tls |= {"certificate": str(certificate), "key": str(key)}
+    host = GuardedHost(context_of((certificate, key), authority), bytes.fromhex(MAC_KEY))
+    guarded = {"name": "host", "mode": "test", "address": host.address, "dialect": str(dialect)}
+    guarded |= {"tls": tls, "mac_key": "first"}
+    debits = {"name": "debits", "mode": "test", "kind": "sepa", "account": ACCOUNT}
+    debits["creditor"] = {"id": "DE98ZZZ09999999999"}
+    for name, file in files.items():
+        points[name].touch()
+        more = [guarded, debits | {"folder": str(points[name])}]
+        cluster.configure(file, links=cluster.sections["links"] + more)
+    must("vault", "init", "--config", cluster.files[0])
+    for file in cluster.files[1:]:
+        shutil.copytree(cluster.files[0].parent / "vault", file.parent / "vault")
+
+    def await_link(link: str, owner: str) -> None:
+        def is_up() -> bool:
+            [region] = must("links", "list", *cluster.asked)["regions"]
+            sessions = {it["name"]: it["session"] for it in region.get("links", [])}
+            return (region.get("owner"), sessions.get(link)) == (owner, "up")
+
+        eventually(is_up, within=60)
+
+    with closing(host):
+        cluster.start()
+        second, third = sorted(set(files) - {eventually(lambda: link_owner(cluster))})
+        for name in (second, third):
+            points[name].unlink()
+            mount(site.folder / "debits", name)
+            await_link("debits", second)
+        assert host.dial_count == 0
+        parts = ["--component", component, "--check-value", CHECK_VALUE]
+        must("links", "mac-key", "import", "host", "--config", files[third], *parts)
+        await_link("host", third)
+        assert host.complaints == []
+
+
+def test_a_new_leader_does_not_write_the_order_that_the_old_one_has_begun(site: Site) -> None:
+    cluster, bank = SiteCluster(site, *ZONES, backup=None), site.folder / "orders"
+    points = {name: site.folder / f"orders-at-{name}" for name in cluster.ports}
+    for file, point in zip(cluster.files, points.values(), strict=True):
+        point.mkdir()
+        for part in ("in", "sent", "out"):
+            (bank / part).mkdir(parents=True, exist_ok=True)
+            (point / part).symlink_to(bank / part)
+        own = {"folder": str(point), "format": "iso20022", "account": ACCOUNT}
+        cluster.configure(file, banks=[cluster.sections["banks"][0] | own])
+    cluster.start()
+    merchant = cluster.sections["merchants"][0]["id"]
+    account = ["--account", IBAN, "--holder", "Shop", "--currency", "eur"]
+    must("payouts", merchant, "--schedule", "manual", *account, *cluster.asked)
+    cluster.pay(10_000, "bypassPending", currency="eur")
+
+    def order() -> str:
+        payout = cluster.v1.payouts.create({"amount": 1000, "currency": "eur"}).id
+        must("clock", "advance", "5d", "--wait", 0, *cluster.asked)
+        return payout
+
+    must("clock", "advance", "1d", "--wait", 0, *cluster.asked)
+    eventually(lambda: any(it.amount for it in cluster.v1.balance.retrieve().available))
+    # No node can write the first order, whichever leads. Then only its leader stays without `out`.
+    for point in points.values():
+        (point / "out").rename(point / "away")
+        (point / "out").touch()
+    begun = order()
+    eventually(lambda: f"{begun}:order-1" in str(must("settlement", "breaks", *cluster.asked)))
+    [old] = eventually(lambda: [it for it in points if f"at-{it}/out" in cluster.log(it)])
+    broken = points.pop(old)
+    for point in points.values():
+        (point / "away").replace(point / "out")
+    eventually(lambda: leader_of(merchant, cluster) in points, within=60)
+    (broken / "away").replace(broken / "out")
+    later = order()
+    [written] = eventually(lambda: list(bank.glob("out/[!.]*.xml")))
+    assert written.stem == later
+    assert cluster.v1.payouts.retrieve(begun).status == "in_transit"

@@ -2,7 +2,7 @@ import Simulator
 import Testing
 
 @Suite struct ReachScenarioTests {
-    @Test("links follow the routes, settle without any, and return home after a proof")
+    @Test("links follow the routes, settle without any, and stay where they work")
     func followsRoutes() throws {
         #expect(try ReachScenario.run(seed: 1) == [])
     }

@@ -158,14 +158,16 @@ package actor ReachKeeper: LoopActor, AskHandler {
             guard suspects.allSatisfy({ access[$0]?.isSuspect == true }) else { return }
             guard var lacking = await ask(peer, toProbe: suspects) else { continue }
             if lacking.count < suspects.count {
+                let present = observe(first, links)
                 let spared = others.filter(\.isExclusive).map(\.counterpart).filter {
-                    !book.isDoubted(peer, for: $0)
+                    present[$0] == .working || !book.isDoubted(peer, for: $0)
                 }
                 let further = others.map(\.counterpart).filter { !spared.contains($0) }
                 guard let more = await ask(peer, toProbe: further, sparing: spared) else {
                     continue
                 }
-                (lacking, isReached) = (lacking + more, true)
+                let unproved = spared.filter { book.isDoubted(peer, for: $0) && !more.contains($0) }
+                (lacking, isReached) = (lacking + more + unproved, true)
             }
             findings.append(ReachFinding(peer, lacking: lacking))
             let hasTried = suspects.contains { book.isPaused(peer, for: $0, at: loop.now) }
@@ -233,10 +235,14 @@ package actor ReachKeeper: LoopActor, AskHandler {
         return peers.filter { !doubted.contains($0) } + doubted
     }
 
-    /// Whether a group that could stay may go to the peer. Asks a doubted one for its proof.
+    /// Whether a group that could stay may go to the peer. Asks a doubted one for its proof,
+    /// unless that could end the owner's session with a host.
     func admits(_ peer: MemberID, to group: GroupID) -> Bool {
         let (doubted, now) = (doubts(of: peer, for: group), loop.now)
         guard let isOfLinks = doubted.first?.isOfLinks else { return true }
+        guard !needs.contains(where: { $0.isExclusive && doubted.contains($0.counterpart) }) else {
+            return false
+        }
         if now >= nextProofAt[peer]?[isOfLinks] ?? now,
             !doubted.contains(where: { book.isPaused(peer, for: $0, at: now) })
         {
@@ -244,6 +250,15 @@ package actor ReachKeeper: LoopActor, AskHandler {
             _ = Task { _ = await self.ask(peer, toProbe: doubted) }
         }
         return false
+    }
+
+    /// Takes the ownership of links as the proof that `admits` does not ask for. An owner that
+    /// still lacks a host hands over, and is doubted anew.
+    package func noteOwner(_ owner: MemberID) {
+        guard !book.isEmpty else { return }
+        for need in needs where need.isExclusive {
+            book.noteProof(of: need.counterpart, by: owner, at: loop.now)
+        }
     }
 
     // MARK: Probes

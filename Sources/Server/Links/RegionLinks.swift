@@ -111,6 +111,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     private func reviewAccess() {
+        if let leader = host.leaderToTell { node.reach.onLoop { $0.noteOwner(leader) } }
         guard serving.hasBegun, let owner = serving.server else { return }
         node.reach.onLoop { [host] reach in
             reach.review([host]) { owner.onLoop { $0.checkAccess() } }

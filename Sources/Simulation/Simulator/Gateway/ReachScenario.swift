@@ -48,7 +48,8 @@ public enum ReachScenario {
         try expectOwner(2, routed: [2], "only the third node has a route")
         try expectOwner(2, routed: [], "no node has a route")
         try expectOwner(1, routed: [1], "the second node's route is back")
-        try expectOwner(0, routed: [0, 1, 2], "the home's route is back")
+        try expectOwner(1, routed: [0, 1, 2], "the home's route is back, and the link works")
+        try expectOwner(0, routed: [0], "only the home has a route")
         return found + gateway.links.violations + gateway.nodes.flatMap(\.process.haltReasons)
     }
 }
