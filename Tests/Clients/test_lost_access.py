@@ -1,6 +1,7 @@
 """A node that loses a route or a mount hands its duty to a node that has it."""
 
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
@@ -135,6 +136,30 @@ def test_links_go_to_the_node_with_the_debit_folder_and_then_with_the_mac_key(si
         must("links", "mac-key", "import", "host", "--config", files[third], *parts)
         await_link("host", third)
         assert host.complaints == []
+
+
+def test_a_debit_is_not_written_to_an_unmounted_folder(site: Site) -> None:
+    cluster, bank = SiteCluster(site, ZONES[0], backup=None), site.folder / "debits"
+    (bank / "in").mkdir(parents=True)
+    point = mount(bank, "node")
+    debits = {"name": "debits", "mode": "test", "kind": "sepa", "account": ACCOUNT}
+    debits |= {"creditor": {"id": "DE98ZZZ09999999999"}, "folder": str(point)}
+    cluster.configure(cluster.files[0], links=[*cluster.sections["links"], debits])
+    cluster.start()
+    payer = {"name": "Ada", "email": "ada@example.org"}
+    method = {"type": "sepa_debit", "sepa_debit": {"iban": IBAN}, "billing_details": payer}
+    sale = {"amount": 900, "currency": "eur", "confirm": True, "payment_method_data": method}
+    sale["payment_method_types"] = ["sepa_debit"]
+    sale["mandate_data"] = {"customer_acceptance": {"type": "offline"}}
+    assert cluster.v1.payment_intents.create(sale).status == "processing"
+
+    unmount(point)
+    with ThreadPoolExecutor() as pool:
+        pool.submit(cluster.v1.payment_intents.create, sale)
+        eventually(lambda: f"{point}/in is missing" in cluster.log(cluster.names[0]))
+        assert list(point.iterdir()) == []
+        point.rmdir()
+        mount(bank, "node")
 
 
 def test_a_new_leader_does_not_write_the_order_that_the_old_one_has_begun(site: Site) -> None:

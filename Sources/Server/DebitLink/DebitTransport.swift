@@ -18,17 +18,24 @@ package actor DebitTransport: LinkTransport {
     package private(set) var state = LinkStatus.Connection.opening
     /// Also the calls that hang in the folder's mount, and were given up.
     package private(set) var inFlightCount = 0
-    private var waiting: [UInt64: Resumption<Result<OrderFolder.Fate, FileError>?>] = [:]
+    private var waiting: [UInt64: Resumption<Result<OrderFolder.Fate?, FileError>?>] = [:]
     private var callCount: UInt64 = 0
     private var isStopped = false
+    /// Once it was seen, a missing folder is an unmounted volume, which no bank reads.
+    private var hasSeenFolder = false
+    /// Until then the same is assumed, so that a peer which has the folder takes over.
+    private let mayCreateFrom: MonotonicInstant
 
     /// One thread writes them, with some syncs each: more would outlast their timeout.
     private static let inFlightCountMax = 256
+    /// Time for two searches among the peers.
+    private static let mountPatience = Duration.seconds(8)
 
     package init(_ connector: DebitConnector, _ parts: TransportParts) {
         self.connector = connector
         self.parts = parts
         loop = parts.loop
+        mayCreateFrom = parts.loop.now + (parts.owner.term > 1 ? Self.mountPatience : .zero)
     }
 
     package func start() {
@@ -108,19 +115,27 @@ package actor DebitTransport: LinkTransport {
             onLoop { $0.waiting.removeValue(forKey: call)?.resume(returning: nil) }
         }
         defer { timer.cancel() }
+        let mayCreate = !hasSeenFolder && loop.now >= mayCreateFrom
         let result = await loop.suspend { resumption in
             waiting[call] = resumption
             folders.worker.submit {
-                Result { () throws(FileError) in try work(OrderFolder(path, in: folders.files)) }
-            } then: { [self] result in
+                let folder = OrderFolder(path, in: folders.files)
+                let result = Result { () throws(FileError) -> OrderFolder.Fate? in
+                    if !mayCreate, try !folder.isPresent() { return nil }
+                    return try work(folder)
+                }
+                return (result, isPresent: (try? folder.isPresent()) == true)
+            } then: { [self] result, isPresent in
                 onLoop {
+                    if isPresent { $0.hasSeenFolder = true }
                     $0.inFlightCount -= 1
                     $0.waiting.removeValue(forKey: call)?.resume(returning: result)
                 }
             }
         }
         switch result {
-        case .success(let fate)?: return fate
+        case .success(let fate?)?: return fate
+        case .success(nil)?: set(.down, because: "\(path)/in is missing: mount or create it")
         case .failure(let error)?: set(.down, because: "\(error)")
         case nil: set(.down, because: "its folder does not answer")
         }
