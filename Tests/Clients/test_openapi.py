@@ -100,7 +100,10 @@ def test_an_unknown_id_that_reaches_its_shard_is_refused(own_demo: Demo) -> None
         for prefix, collection in COLLECTIONS.items():
             if path.startswith(f"/v1/{collection}/{{") and prefix != "acct":
                 target = re.sub(r"\{\w+\}", f"{prefix}_{stem}", path)
-                answer = own_demo.send(method, target, {} if method == "POST" else None)
+                # With a key, the refusal is stored.
+                answer = own_demo.send(
+                    method, target, {} if method == "POST" else None, method + target
+                )
                 statuses[f"{method} {target}"] = answer.status
     assert len(statuses) > 80
     assert {route: it for route, it in statuses.items() if it not in (400, 404)} == {}

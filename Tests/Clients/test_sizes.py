@@ -44,8 +44,12 @@ def test_a_subscription_ends_with_more_invoices_than_an_entry_holds(
     else:
         api.subscriptions.update(subscription, {"cancel_at": int(time.time()) + 3})
     eventually(lambda: api.subscriptions.retrieve(subscription).status == "canceled", within=90)
-    drafts = api.invoices.list({"customer": customer, "status": "draft"}).auto_paging_iter()
-    assert [invoice.auto_advance for invoice in drafts] == [False] * 60
+
+    def advances() -> list[bool]:
+        drafts = api.invoices.list({"customer": customer, "status": "draft"}).auto_paging_iter()
+        return [invoice.auto_advance for invoice in drafts]
+
+    eventually(lambda: advances() == [False] * 60)
 
 
 def test_a_payment_with_too_many_updates_refuses_more_and_is_refunded(gateway: Gateway) -> None:

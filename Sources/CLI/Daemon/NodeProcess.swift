@@ -57,7 +57,7 @@ struct NodeProcess: Sendable {
             region: file.configuration.region, channels: channels, connections: connections,
             loopLagNanoseconds: { [loop] in loop.lagNanoseconds })
     }
-    let workers: [WorkerThread]
+    private let workers: [WorkerThread]
     private let store: StateStore
     private let lock: FileLock
 
@@ -105,6 +105,9 @@ struct NodeProcess: Sendable {
             }
             archivists = try (objects == nil ? [] : ["archive", "backup", "keyring"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
+            }
+            for worker in workers + archivists {
+                worker.submit({ ThisProcess.addSignalStack() }, then: { _ in })
             }
             probeWorker = try WorkerThread(name: "probes", loop: loop)
             configuration = try files.hostLinks.configuration(on: loop)

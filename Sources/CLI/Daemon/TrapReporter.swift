@@ -28,7 +28,6 @@ enum TrapReporter {
         }
         process.withLock { $0 = node }
         node.loop.post { ThisProcess.addSignalStack() }
-        for worker in node.workers { worker.submit({ ThisProcess.addSignalStack() }) { _ in } }
         ThisProcess.reportTraps(
             to: "\(folder)/\(node.started.seconds).txt", head: "\(VersionReport())"
         ) { TrapReporter.finish(report: $0, isFailedCheck: $1 != 0) }

@@ -190,7 +190,7 @@ extension Payment {
 
     /// An approval that crosses a close causes a second one, which finds nothing once the first is
     /// proven. Only a page can make a further hold.
-    fileprivate func isNeedlessClose(_ close: Effect) -> Bool {
+    public func isNeedlessClose(_ close: Effect) -> Bool {
         guard case .reversal(.authorization(let number)) = close.kind,
             attempts[number].arrangement?.usesPage == false, !attempts[number].isRegional
         else { return false }

@@ -106,7 +106,8 @@ package actor InvoicingService: BillingRole {
             return one.id == invoice.subscription && one.status.ended != nil
         }
         // Its own timer stops an invoice whose subscription has ended.
-        return hasEnded && BillingEngine.nextStep(of: stored) != nil ? .behind : .ahead
+        let hasTimer = invoice.testClock == nil && BillingEngine.nextStep(of: stored) != nil
+        return hasEnded && hasTimer ? .behind : .ahead
     }
 
     private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {

@@ -230,8 +230,12 @@ extension RegionLinks {
         case .status:
             return .answer(LinkAnswer.report(await owner.report(for: node.version)).encoded())
         case .order(let frame):
+            let subject: LinkSubject? =
+                if case .request(let one, _, _, _) = frame.kind { one } else { nil }
             let mark = parts.work.beginUnlessHeld(
-                .message(link: frame.link, bytes: frame.message, sender: frame.fence.group))
+                .message(
+                    link: frame.link, bytes: frame.message, sender: frame.fence.group,
+                    subject?.payment))
             defer { mark?.end() }
             var reply = LinkReply.notSent(isMoving ? .elsewhere : .impossible)
             if !isMoving, mark != nil { reply = await owner.send(frame) }

@@ -150,7 +150,7 @@ struct ItemCommands {
     }
 
     private func store(_ changed: Invoice) throws(BillingStop) {
-        var invoice = changed
+        var invoice = try Collecting(work: work).stoppingOrphan(changed)
         Drafting(work: work).refresh(&invoice)
         let old = work.stored[invoice.id.row].flatMap(Invoice.init)
         // An invoice beyond the bounds can still lose lines.

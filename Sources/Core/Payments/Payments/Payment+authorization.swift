@@ -178,7 +178,7 @@ extension Payment {
 
     /// True when an approval of the request would hold money that does not count. An approval that
     /// counted may arrive twice.
-    private func isGivenUp(_ request: AcquirerRequest) -> Bool {
+    public func isGivenUp(_ request: AcquirerRequest) -> Bool {
         switch request {
         case .authorization(let number):
             guard attempts.indices.contains(number), !attempts[number].isRegional else {

@@ -35,11 +35,11 @@ struct ProcessorWatch {
         {
             let patience = shard.routing.directory.connector(of: effect.trace.link).abilities
                 .closeWithin
-            after(patience) {
-                await advance(
-                    PaymentInput(
-                        .effectRefused(number: effect.number, responseCode: Reading.unproven)))
-            }
+            let end: PaymentCommand =
+                payment.isNeedlessClose(effect)
+                ? .effectAcknowledged(number: effect.number)
+                : .effectRefused(number: effect.number, responseCode: Reading.unproven)
+            after(patience) { await advance(PaymentInput(end)) }
         }
     }
 

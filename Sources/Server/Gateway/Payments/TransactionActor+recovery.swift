@@ -35,16 +35,19 @@ extension TransactionActor {
         await advance(.approvedLate(request))
         guard awaitsRelease, !heldApprovals.contains(request) else { return }
         heldApprovals.append(request)
-        await storeBreakOfHeldApprovals(resolution: nil)
+        await storeBreak(ofHeld: request, resolution: nil)
     }
 
     /// No counterpart repeats a late approval, so the next leader would know nothing of it.
-    private func storeBreakOfHeldApprovals(resolution: String?) async {
-        guard shard.host.clusterVersion.supports(.settlement) else { return }
+    private func storeBreak(ofHeld request: AcquirerRequest, resolution: String?) async {
+        guard shard.host.clusterVersion.supports(.settlement),
+            let payment = await shard.replica.payment(id), payment.isGivenUp(request)
+        else { return }
         var found = ClearingBreak(
-            id: "\(id):held-\(shard.term)", kind: .unproven, source: "gateway", subject: "\(id)",
-            detail: "an approval came late while the payment was set aside: if this stays open "
-                + "after its release, ask the acquirer to reverse it",
+            id: "\(id):held-\(WorkName.digest(request.encoded))", kind: .unproven,
+            source: payment.attempts[request.attempt].trace.link, subject: "\(id)",
+            detail: "\(request) was given up, and approved while the payment was set aside: "
+                + "if this stays open after its release, ask the acquirer to reverse it",
             since: shard.clock.nextStamp())
         found.resolution = resolution
         _ = await shard.proposeCertainly([.stored([.break(found)])])
@@ -75,9 +78,10 @@ extension TransactionActor {
             await endPatience()
             let approvals = heldApprovals
             heldApprovals = []
-            for request in approvals { await approvedLate(request) }
-            if !approvals.isEmpty, heldApprovals.isEmpty {
-                await storeBreakOfHeldApprovals(resolution: "the payment has taken the approval")
+            for request in approvals {
+                await approvedLate(request)
+                guard !heldApprovals.contains(request) else { continue }
+                await storeBreak(ofHeld: request, resolution: "its reversal is ordered")
             }
             await shard.passivate(self)
         }

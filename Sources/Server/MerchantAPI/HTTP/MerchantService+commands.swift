@@ -28,7 +28,7 @@ extension MerchantService {
                 claim = .minted(from: random)
             }
         } catch {
-            if error.status >= 500, draft.attemptsCharge {
+            if error.status >= 500, draft.isPayment {
                 await gateway.noteUnservedPayment(
                     of: subject.caller.merchant, isLive: subject.caller.isLive)
             }
@@ -425,4 +425,9 @@ extension MethodDraft {
             return .new(sealed)
         }
     }
+}
+
+extension CommandDraft {
+    /// Whether the measure of health counts its outcome.
+    fileprivate var isPayment: Bool { if case .object = self { false } else { attemptsCharge } }
 }

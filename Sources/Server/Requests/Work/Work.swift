@@ -44,8 +44,8 @@ package enum Work: Sendable {
     case command(MerchantMode, kind: String, fingerprint: [UInt8])
     /// The same without an idempotency key, and so without a fingerprint.
     case keylessCommand(MerchantMode, kind: String, MerchantCommand)
-    /// At the owner of the links, for the shard of another node.
-    case message(link: String, bytes: [UInt8], sender: GroupID)
+    /// At the owner of the links, for the shard of another node. An advice names no payment.
+    case message(link: String, bytes: [UInt8], sender: GroupID, PaymentID?)
     /// A payment's messages, their answers and its recovery.
     case payment(PaymentID, MerchantMode)
     case other(money: MoneyPlace? = nil, @Sendable () -> WorkName)
@@ -60,9 +60,10 @@ package enum Work: Sendable {
             WorkName("command \(kind) of \(owner.label)", WorkName.digest(fingerprint))
         case .keylessCommand(let owner, let kind, let command):
             WorkName("command \(kind) of \(owner.label)", WorkName.digest(command.repeatedPart))
-        // Each is a family of its own, as all merchants share a link.
-        case .message(let link, let bytes, _):
-            WorkName("message \(WorkName.digest(bytes)) to \(link)")
+        case .message(let link, _, _, let payment?):
+            WorkName("request to \(link) of slot \(payment.stem.slot.rawValue)", "\(payment)")
+        case .message(let link, let bytes, let sender, nil):
+            WorkName("advice to \(link) of shard \(sender.rawValue)", WorkName.digest(bytes))
         case .payment(let id, let owner): WorkName("payment of \(owner.label)", "\(id)")
         case .other(_, let name): name()
         }
@@ -72,7 +73,7 @@ package enum Work: Sendable {
     package var money: MoneyPlace? {
         switch self {
         case .request, .command, .keylessCommand: nil
-        case .message(_, _, let sender): .shard(sender.rawValue)
+        case .message(_, _, let sender, let payment): payment == nil ? .shard(sender.rawValue) : nil
         case .payment(let id, _): .withObject(id.stem)
         case .other(let money, _): money
         }
