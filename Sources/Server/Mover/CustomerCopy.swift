@@ -249,8 +249,11 @@ struct CustomerCopy: Sendable {
         case .marking:
             guard isForced else { return [] }
             isMirror = details.billing.isAtSource
-        // Its changes here are still to be carried back.
-        case .returning: return []
+        // Its changes here are still to be carried back. No later copy may read the transaction
+        // that has returned its balance.
+        case .returning:
+            let marks = mirror.aliases.filter { $0.foreign.hasPrefix(Marker.namePrefix) }
+            return await unstored(marks).map { .recordChanged($0, told: nil) }
         }
         // A card file has made the customer, and the merchant has since begun to bill it here.
         if old == nil, let billing = stored?.details?.billing, !billing.isAtSource,
@@ -287,11 +290,7 @@ struct CustomerCopy: Sendable {
             handover.version = (old?.version ?? 0) + 1
             records.append(.handover(handover))
         }
-        for alias in mirror.aliases {
-            // A card file may have named the customer or a card since the mirror was made.
-            let present: Alias? = await replica.stored(alias.stem)
-            if (present?.version ?? 0) + 1 == alias.version { records.append(.alias(alias)) }
-        }
+        records += await unstored(mirror.aliases)
         let desk = BillingDesk(source.shard, of: owner)
         let billed: [ShardEvent]
         do { billed = await desk.facts(of: try await desk.decide(.move(move))) } catch {
@@ -300,6 +299,16 @@ struct CustomerCopy: Sendable {
         let sizes = billed.map(\.encoded.count) + records.map(\.encoded.count)
         guard sizes.reduce(0, +) <= Self.entryByteCountMax else { throw Stay(.tooLarge) }
         return billed + records.map { .recordChanged($0, told: nil) }
+    }
+
+    /// A card file may have named the customer or a card since the mirror was made.
+    private func unstored(_ aliases: [Alias]) async -> [MerchantRecord] {
+        var records: [MerchantRecord] = []
+        for alias in aliases {
+            let present: Alias? = await replica.stored(alias.stem)
+            if (present?.version ?? 0) + 1 == alias.version { records.append(.alias(alias)) }
+        }
+        return records
     }
 
     /// The next versions of the cards and SEPA methods that have changed.

@@ -13,13 +13,15 @@ public struct Marker: Sendable {
 
     public func isOn(_ object: JSONValue) -> Bool { object["metadata"][Self.key].text == value }
 
+    public static let namePrefix = "marked_"
+
     /// Names a subscription's planned end, or a balance transaction, by members that no user can
     /// edit. The gateway stores the names of its own. Another cancellation has another time.
     public static func name(of object: JSONValue) -> String? {
         guard let id = object["id"].text else { return nil }
-        guard object["object"] == "subscription" else { return "marked_\(id)" }
+        guard object["object"] == "subscription" else { return namePrefix + id }
         guard object["cancel_at_period_end"] == true else { return nil }
-        return object["canceled_at"].integer.map { "marked_\(id)_\($0)" }
+        return object["canceled_at"].integer.map { "\(namePrefix)\(id)_\($0)" }
     }
 
     /// The object as if no user had removed or changed its marker.
