@@ -40,6 +40,14 @@ import Testing
         #expect(successor([], [], []) == nil)
     }
 
+    @Test("a doubt that no probe may clear stops counting")
+    func oldDoubt() {
+        var book = makeBook()
+        book.note(ReachFinding(second, lacking: [live]), at: at(0))
+        #expect(
+            [600, 700].map { book.hasLately(lacked: live, second, at: at($0)) } == [true, false])
+    }
+
     @Test("a leader lacks a counterpart only if both its work and its probe fail")
     func evidence() {
         func lacking(_ failed: [Counterpart], _ access: [Counterpart: ObservedAccess])

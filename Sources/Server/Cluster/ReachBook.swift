@@ -162,6 +162,15 @@ package struct ReachBook: Sendable {
         doubts[member]?[counterpart]?.isCleared == false
     }
 
+    /// Stands in for a probe that would disturb a working link. An old doubt must not keep the
+    /// links at an owner that fails.
+    package func hasLately(
+        lacked counterpart: Counterpart, _ member: MemberID, at now: MonotonicInstant
+    ) -> Bool {
+        guard let doubt = doubts[member]?[counterpart], !doubt.isCleared else { return false }
+        return now < doubt.until + Self.mutePause
+    }
+
     package func isPaused(
         _ member: MemberID, for counterpart: Counterpart, at now: MonotonicInstant
     ) -> Bool {

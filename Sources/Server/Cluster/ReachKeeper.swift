@@ -152,6 +152,7 @@ package actor ReachKeeper: LoopActor, AskHandler {
         let suspects = needs(of: first).map(\.counterpart).filter { cause[$0] != nil }
         let others = needs(of: first).filter { cause[$0.counterpart] == nil }
         var (findings, unplaced, isReached) = ([ReachFinding](), groups, false)
+        var unproved: [MemberID: [Counterpart]] = [:]
         for peer in candidates(for: groups, on: node)
         where unplaced.contains(where: { $0.canMove(to: peer) }) {
             let access = observe(first, links)
@@ -166,12 +167,16 @@ package actor ReachKeeper: LoopActor, AskHandler {
                 guard let more = await ask(peer, toProbe: further, sparing: spared) else {
                     continue
                 }
-                let unproved = spared.filter { book.isDoubted(peer, for: $0) && !more.contains($0) }
-                (lacking, isReached) = (lacking + more + unproved, true)
+                unproved[peer] = spared.filter {
+                    book.hasLately(lacked: $0, peer, at: loop.now) && !more.contains($0)
+                }
+                (lacking, isReached) = (lacking + more, true)
             }
             findings.append(ReachFinding(peer, lacking: lacking))
             let hasTried = suspects.contains { book.isPaused(peer, for: $0, at: loop.now) }
-            if lacking.isEmpty, !hasTried { unplaced.removeAll { $0.canMove(to: peer) } }
+            if lacking.isEmpty, unproved[peer, default: []].isEmpty, !hasTried {
+                unplaced.removeAll { $0.canMove(to: peer) }
+            }
         }
         let access = observe(first, links)
         guard isReached, suspects.allSatisfy({ access[$0]?.isSuspect == true }) else { return }
@@ -180,7 +185,9 @@ package actor ReachKeeper: LoopActor, AskHandler {
         let own = ReachBook.finding(
             of: node.seat.member, tried: tried, failed: failed, access: observe(first, links))
         // A peer that has reached no suspect was not asked about the rest.
-        let able = findings.filter { !suspects.allSatisfy($0.lacking.contains) }
+        let able = findings.filter { !suspects.allSatisfy($0.lacking.contains) }.map {
+            ReachFinding($0.member, lacking: $0.lacking + unproved[$0.member, default: []])
+        }
         let countBefore = moveCount
         for (group, term) in zip(groups, terms) where group.servingTerm == term {
             let voters = able.filter { group.canMove(to: $0.member) }
