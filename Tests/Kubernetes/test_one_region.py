@@ -224,7 +224,7 @@ def test_backups_use_the_token_of_the_service_account(
         replace_members(region, gateway, NEW_IMAGE)
     run(binary(), "backup", "create", region.admin(folders[0].name), gateway.operator)
     pod, safe = f"{folders[0].name}-0", gateway.cloud.folder / "safe"
-    for words in (["verify"], ["keyring", "/dev/shm/safe"]):
+    for words in (["keyring", "/dev/shm/safe"], ["verify"]):
         region.kubectl("exec", pod, "--", "sunny", "backup", *words, "--config=node.yaml")
     region.kubectl("cp", f"{pod}:/dev/shm/safe", safe)
     assert (safe / "keyring").stat().st_size > 0

@@ -156,7 +156,7 @@ extension ChaosFault {
         case (.duplication, .simulated), (.duplication, .proxy):
             "this back-end carries streams, from which TCP has removed all copies"
         case (.upgrade, .proxy), (.upgrade, .host):
-            "it needs the program of the first release, which make upgrade builds and plays"
+            "it needs the program of the first release, which make upgrade RELEASE=0.1.0 plays"
         default: nil
         }
     }

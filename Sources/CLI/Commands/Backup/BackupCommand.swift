@@ -199,8 +199,12 @@ struct BackupVerifyCommand: ParsableCommand {
             let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
             var report = BackupReport(backup)
             report.isKeyringKept = try shelf.keptKeyring.isCurrent()
-            recovery = try shelf.keptKeyring.recovery(
-                with: ConfigurationFile.read(config).savedKeyrings())
+            // An operator's copy is enough, also while the keyring's destination fails.
+            recovery = try shelf.keptKeyring.recovery(with: [])
+            if recovery != .possible {
+                recovery = try shelf.keptKeyring.recovery(
+                    with: ConfigurationFile.read(config).savedKeyrings())
+            }
             guard id != nil else {
                 let end = try shelf.verifyLatest(with: backup) { progress.add($0, "reading") }
                 report.latest = end.map(CivilText.text)

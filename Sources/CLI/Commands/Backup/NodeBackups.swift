@@ -21,8 +21,12 @@ extension NodeFile {
     }
 
     /// The copies that the keyring's destination gives now; nil without a destination.
-    func savedKeyrings() -> [Keyring]? {
-        do { return try keyringDestination(isNode: false)?.copies() } catch { return [] }
+    func savedKeyrings() throws(CommandFailure) -> [Keyring]? {
+        do { return try keyringDestination(isNode: false)?.copies() } catch {
+            throw CommandFailure(
+                .unavailable, "the keyring's destination cannot be read: \(error)",
+                remedy: "check backup.keyring.destination")
+        }
     }
 
     /// Runs `body` on the backups at this node's destination, and explains its errors.
