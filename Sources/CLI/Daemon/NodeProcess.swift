@@ -106,9 +106,7 @@ struct NodeProcess: Sendable {
             archivists = try (objects == nil ? [] : ["archive", "backup", "keyring"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
-            for worker in workers + archivists {
-                worker.submit({ ThisProcess.addSignalStack() }, then: { _ in })
-            }
+            TrapReporter.addSignalStacks(to: workers + archivists)
             probeWorker = try WorkerThread(name: "probes", loop: loop)
             configuration = try files.hostLinks.configuration(on: loop)
             certificateWorker =

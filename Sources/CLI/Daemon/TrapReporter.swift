@@ -33,6 +33,11 @@ enum TrapReporter {
         ) { TrapReporter.finish(report: $0, isFailedCheck: $1 != 0) }
     }
 
+    /// Lets a thread report the overflow of its own stack.
+    static func addSignalStacks(to workers: [WorkerThread]) {
+        for worker in workers { worker.submit({ ThisProcess.addSignalStack() }, then: { _ in }) }
+    }
+
     private static func finish(report: Int32, isFailedCheck: Bool) {
         guard let node = process.withLock({ $0 }) else { return }
         defer { StandardError.flush() }

@@ -1,5 +1,6 @@
 public import Environment
 import Glibc
+import Primitives
 import Synchronization
 
 /// A named thread that runs blocking work, one piece at a time, in the order of submission.
