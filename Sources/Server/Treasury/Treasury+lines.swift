@@ -217,8 +217,8 @@ extension Treasury {
         place.flatMap { shard.holds($0.payment.stem.slot) ? $0 : nil }
     }
 
-    /// Throws for a payment that is gone: during the wait for its lane, a split or the retention
-    /// pass of a later leader may have removed it.
+    /// Throws for a payment that is gone: during the wait for its lane, a split or a later leader
+    /// may have removed it.
     func hold(_ id: PaymentID) async throws(LineFault) -> (TransactionActor, PaymentClearing) {
         let actor = await shard.transaction(id)
         await actor.hold()
