@@ -168,6 +168,18 @@ def test_a_close_that_finds_nothing_allows_no_fallback(
     assert kinds(shop.other("adyen"), amount) == []
 
 
+def test_an_approval_that_crosses_its_close_still_allows_the_fallback(shop: ProcessorDemo) -> None:
+    adyen, parameters = shop.processor("adyen"), sale(FIRST["adyen"])
+    adyen.control("notices late authorization 2500 count 1")
+    adyen.control("disconnect after authorization count 1")
+    payment = outcome(shop, shop.post("/v1/payment_intents", parameters))
+    assert payment["status"] == "succeeded"
+    assert kinds(adyen, parameters["amount"]) == ["hold", "cancel"]
+    await_kinds(shop.other("adyen"), parameters["amount"], "hold", "capture")
+    failures = shop.get("/v1/events?type=payment_intent.payment_failed").json["data"]
+    assert payment["id"] not in [event["data"]["object"]["id"] for event in failures]
+
+
 @pytest.mark.parametrize("fault", ["502", "500", "503", "cut", "disconnect after", "429"])
 def test_captures_and_refunds_are_repeated_and_act_once(
     shop: ProcessorDemo, processor: Processor, fault: str

@@ -457,12 +457,19 @@ package actor TransactionActor: LoopActor {
         }
         guard let last = events.last,
             let deadline = fallbackDeadline(isUnsent: last.isUnsent) ?? retryDeadline,
-            case let window = SendWindow(loop.now + shard.options.sendWithin, deadline),
-            let start = nextAttempt(of: payment)
+            case let window = SendWindow(loop.now + shard.options.sendWithin, deadline)
         else { return nil }
+        var (closed, ends) = (payment, [PaymentEvent]())
+        if let close = payment.nextEffect, payment.isNeedlessClose(close) {
+            let now = shard.clock.now(isLive: payment.isLive)
+            ends = [.effectAcknowledged(number: close.number, at: now, isDeferred: false)]
+            closed.mustEvolve(ends[0])
+        }
+        guard let start = nextAttempt(of: closed) else { return nil }
         let request = AcquirerRequest.authorization(attempt: payment.attempts.count)
-        events.append(start)
-        payment.mustEvolve(start)
+        // The start follows the attempt's end at once, or the merchant would hear of a failure.
+        events += [start] + ends
+        for event in [start] + ends { payment.mustEvolve(event) }
         return (request, window)
     }
 
