@@ -182,16 +182,19 @@ def test_without_the_hsm_nothing_is_sent(scene: Scene) -> None:
 
 
 def test_an_hsm_that_hangs_holds_up_neither_the_node_nor_the_payment(scene: Scene) -> None:
+    eventually(lambda: scene.pay() and len(scene.modules()) == 1)
     [module] = scene.modules()
-    amount = next_amount()
+    count, amount = len(scene.guarded.clients), next_amount()
     os.kill(module, signal.SIGSTOP)
     with ThreadPoolExecutor(1) as pool:
         payment = pool.submit(scene.pay, amount=amount)
         # The node answers meanwhile: its loop does not wait for the module.
         eventually(lambda: scene.link["in_flight"] == 1)
         assert isinstance(payment.exception(), stripe.StripeError)
-    eventually(lambda: module not in scene.modules())
+    eventually(lambda: len(scene.guarded.clients) > count)
     scene.await_link("up")
+    # The first call after the process's end reaps it.
+    eventually(lambda: scene.pay() and module not in scene.modules())
     assert scene.guarded.types_of(amount) == []
 
 

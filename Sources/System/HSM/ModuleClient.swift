@@ -17,6 +17,11 @@ public final class ModuleClient: Sendable {
         var children: [pid_t] = []
         /// The digest of the last wrong PIN, and the count of wrong ones with it.
         var rejected: (digest: [UInt8], count: Int)?
+
+        /// A killed process takes a moment to end, and may outlast its successor's login.
+        mutating func reap() {
+            children.removeAll { [process] in $0 != process?.pid && waitpid($0, nil, WNOHANG) != 0 }
+        }
     }
 
     public let options: HSMOptions
@@ -41,6 +46,7 @@ public final class ModuleClient: Sendable {
         _ request: ModuleRequest, _ fields: [[UInt8]] = [], within timeout: Duration? = nil
     ) throws(VaultError) -> [[UInt8]] {
         try withState { state throws(HSMFailure) in
+            defer { if state.children.count > 1 { state.reap() } }
             let process =
                 if let running = state.process { running } else {
                     try logIn(&state, createsToken: false)
@@ -69,7 +75,7 @@ public final class ModuleClient: Sendable {
     private func logIn(
         _ state: inout State, createsToken: Bool
     ) throws(HSMFailure) -> ModuleProcess {
-        state.children.removeAll { waitpid($0, nil, WNOHANG) != 0 }
+        state.reap()
         let pins = PINGuard(options)
         var pin = try pins.read()
         defer { pin.wipe() }
