@@ -6,4 +6,9 @@ import Testing
     func followsRoutes() throws {
         #expect(try ReachScenario.run(seed: 1) == [])
     }
+
+    @Test("an advice waits for a new owner's link to connect")
+    func openingLink() throws {
+        #expect(try OpeningLinkScenario.run(seed: 1))
+    }
 }

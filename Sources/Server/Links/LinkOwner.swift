@@ -265,12 +265,28 @@ package actor LinkOwner: LoopActor {
             noteIfEmpty(link)
             return reply
         case .advice(let original, let card):
+            // Not every sender tries again: a payer's saved card is read once.
+            if let reply = await untilOpened(link, for: order.fence, sendBy: sendBy) {
+                return reply
+            }
             if let original, let rest = await link.transport.timeToWait(behind: original) {
                 return .notSent(.tooEarly(rest))
             }
             return await write(
                 order.message, card, code: nil, subject: nil, link, sendBy: sendBy)
         }
+    }
+
+    /// The links of a new owner connect in a moment. Returns the reply for an order whose sender or
+    /// owner was replaced meanwhile.
+    private func untilOpened(_ link: Link, for sender: LinkFence, sendBy: MonotonicInstant) async
+        -> LinkReply?
+    {
+        while link.transport.stateOnLoop == .opening, !isOver, loop.now < sendBy {
+            await loop.sleep(for: RegionLinks.pause)
+            guard admits(sender) else { return .notSent(.refused) }
+        }
+        return isOver ? .notSent(.elsewhere) : nil
     }
 
     /// Changes the numbers of requests in flight.
@@ -318,10 +334,10 @@ package actor LinkOwner: LoopActor {
         _ request: LinkOrder.Request, of order: LinkOrder, _ link: Link, sendBy: MonotonicInstant
     ) async -> LinkReply {
         let message = order.message
-        // The links of a new owner connect in a moment, and the attempt has begun.
-        while link.transport.stateOnLoop == .opening, !isOver, loop.now < sendBy {
-            await loop.sleep(for: RegionLinks.pause)
-            guard admits(order.fence) else { return .notSent(.refused) }
+        if link.transport.stateOnLoop == .opening,
+            let reply = await untilOpened(link, for: order.fence, sendBy: sendBy)
+        {
+            return reply
         }
         guard !isOver else { return .notSent(.elsewhere) }
         let takesAttempts = link.record.standing == .open
