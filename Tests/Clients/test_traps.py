@@ -14,7 +14,9 @@ import stripe
 from support import wire
 from support.cluster import pay
 from support.demo import START_SECONDS, address, binary, read_page, run
+from support.iso8583_host import Message, encode
 from support.made_cluster import MadeCluster
+from support.node import SHOP_KEY, running_gateway
 from support.traps import planted, supervised
 from support.waiting import eventually
 
@@ -27,6 +29,9 @@ EVOLVE = "$s7Gateway0A7MachineO6change"
 # A step of every refund's message, and SearchIndex.blocks, which runs on the state's reader.
 REFUND = "$s7Gateway16TransactionActorC13refusedRefund"
 INDEX = "$s7Queries11SearchIndexV6blocks2of"
+# Payment.decide, and FormDecoder.percentDecoded, which a plain form does not pass.
+DECIDE = "$s8Payments7PaymentV6decide"
+ESCAPE = "$s11MerchantAPI11FormDecoderO14percentDecoded"
 
 
 class Shops(MadeCluster):
@@ -233,3 +238,44 @@ def test_an_entry_that_traps_closes_its_shard_and_is_not_skipped(
     shops.ask("work", "retry", "all")
     shops.await_all_ready()
     assert [customer["name"] for customer in shops.send("customers").json["data"]] == ["Ada"]
+
+
+def test_a_request_without_a_key_holds_no_other_of_its_size(tmp_path: Path, programs: Path) -> None:
+    with running_gateway(tmp_path) as gateway:
+
+        def status(name: str) -> int:
+            headers = {"Authorization": f"Bearer {SHOP_KEY}"}
+            return wire.send(gateway.base, "POST", "/v1/customers", f"name={name}", headers).status
+
+        gateway.restart(planted(programs, ESCAPE))
+        with pytest.raises(OSError):
+            status("A+B")
+        gateway.process.wait(START_SECONDS)
+        gateway.start()
+        assert (status("A+B"), status("Ada")) == (503, 200)
+
+
+def test_an_approval_that_was_held_is_reversed_in_a_later_term(
+    tmp_path: Path, programs: Path
+) -> None:
+    with running_gateway(tmp_path) as gateway:
+
+        def ask(*words: str) -> Any:
+            done = run(*words, "--admin", gateway.admin.removeprefix("http://"), "-o", "json")
+            assert done.returncode == 0, done.stderr
+            return json.loads(done.stdout)
+
+        late: list[Message] = []
+        gateway.host.twist("0200", lambda _, answer: late.append(answer))
+        gateway.decline(amount=700)
+        gateway.restart(planted(programs, DECIDE))
+        gateway.host.send(encode(late[0]))
+        gateway.process.wait(START_SECONDS)
+        gateway.start()
+        gateway.host.send(encode(late[0]))
+        eventually(lambda: any(":held-" in found["id"] for found in ask("settlement", "breaks")))
+
+        gateway.restart()
+        ask("work", "retry", "all")
+        eventually(lambda: [it["t"] for it in gateway.host.of_amount(700)].count("0420") == 2)
+        eventually(lambda: ask("settlement", "breaks") == [])

@@ -103,10 +103,11 @@ class Gateway:
         self.host = host
         self.configuration = write_configuration(folder, host.address, further=further, link=link)
 
-    def start(self) -> None:
+    def start(self, program: str | None = None) -> None:
         ports = self.folder / "ports.json"
         ports.unlink(missing_ok=True)
-        command = [binary(), "node", "--config", self.configuration, "--ports-file", ports]
+        program = program or binary()
+        command = [program, "node", "--config", self.configuration, "--ports-file", ports]
         with (self.folder / "node.log").open("a") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
         eventually(ports.exists, within=START_SECONDS)
@@ -115,11 +116,11 @@ class Gateway:
         self.admin = f"http://{addresses['admin']}"
         eventually(lambda: read_page(self.admin + "/readyz")[0] == 200, within=START_SECONDS)
 
-    def restart(self) -> None:
+    def restart(self, program: str | None = None) -> None:
         """kill -9, and once more from the beginning."""
         self.process.kill()
         self.process.wait()
-        self.start()
+        self.start(program)
 
     def client_of(self, key: str) -> stripe.StripeClient:
         return stripe.StripeClient(key, base_addresses={"api": self.base}, max_network_retries=0)

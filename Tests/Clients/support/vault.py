@@ -86,8 +86,8 @@ class HardwareGateway(Gateway):
         else:
             must("vault", "init", "--config", self.configuration)
 
-    def start(self) -> None:
-        super().start()
+    def start(self, program: str | None = None) -> None:
+        super().start(program)
         eventually(lambda: json.loads(read_page(self.admin + "/admin/cluster")[2])["version"] >= 11)
 
     def close(self) -> None:

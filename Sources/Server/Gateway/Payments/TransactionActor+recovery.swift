@@ -1,7 +1,7 @@
 import Clearing
 import Cluster
 import Environment
-import Payments
+package import Payments
 import Primitives
 
 extension TransactionActor {
@@ -38,13 +38,38 @@ extension TransactionActor {
         await storeBreak(ofHeld: request, resolution: nil)
     }
 
+    /// Reverses the approvals that came late while the payment was set aside, in any term.
+    package static func reverseHeldApprovals(of id: PaymentID, in shard: ShardGateway) async {
+        for attempt in await shard.replica.payment(id)?.attempts ?? [] {
+            let increments: [AcquirerRequest] = (attempt.hold?.increments ?? []).indices.map {
+                .increment(attempt: attempt.number, number: $0)
+            }
+            for request in [.authorization(attempt: attempt.number)] + increments {
+                let found = await shard.replica.clearingBreak(breakID(ofHeld: request, id))
+                guard let found, found.resolution == nil else { continue }
+                await shard.transaction(id).reverse(held: request)
+            }
+        }
+    }
+
+    private func reverse(held request: AcquirerRequest) async {
+        await approvedLate(request)
+        guard !heldApprovals.contains(request) else { return }
+        await storeBreak(ofHeld: request, resolution: "its reversal is ordered")
+        await shard.passivate(self)
+    }
+
+    private static func breakID(ofHeld request: AcquirerRequest, _ id: PaymentID) -> String {
+        "\(id):held-\(WorkName.digest(request.encoded))"
+    }
+
     /// No counterpart repeats a late approval, so the next leader would know nothing of it.
     private func storeBreak(ofHeld request: AcquirerRequest, resolution: String?) async {
         guard shard.host.clusterVersion.supports(.settlement),
             let payment = await shard.replica.payment(id), payment.isGivenUp(request)
         else { return }
         var found = ClearingBreak(
-            id: "\(id):held-\(WorkName.digest(request.encoded))", kind: .unproven,
+            id: Self.breakID(ofHeld: request, id), kind: .unproven,
             source: payment.attempts[request.attempt].trace.link, subject: "\(id)",
             detail: "\(request) was given up, and approved while the payment was set aside: "
                 + "if this stays open after its release, ask the acquirer to reverse it",
@@ -78,11 +103,8 @@ extension TransactionActor {
             await endPatience()
             let approvals = heldApprovals
             heldApprovals = []
-            for request in approvals {
-                await approvedLate(request)
-                guard !heldApprovals.contains(request) else { continue }
-                await storeBreak(ofHeld: request, resolution: "its reversal is ordered")
-            }
+            // Once this actor is idle, another may have the payment.
+            for request in approvals { await shard.transaction(id).reverse(held: request) }
             await shard.passivate(self)
         }
     }

@@ -145,7 +145,9 @@ public actor MerchantService {
         guard let page = Page(exchange.request) else { return nil }
         let request = exchange.request
         let mark = gateway.workGuard?.begin(
-            .page(request.path, query: request.query, bodyCount: request.body.count))
+            .page(
+                request.path, query: request.query, bodyCount: request.body.count,
+                checksum: BodyChecksum.of(request)))
         defer { mark?.end() }
         guard gateway.workGuard?.isPresentWorkHeld != true else {
             return exchange.response(Answer(.unavailable))
@@ -271,7 +273,9 @@ public actor MerchantService {
         let work = Work.request(
             owner, route: route.template, path: exchange.request.path,
             variant: exchange.headers.idempotencyKey ?? exchange.request.query,
-            bodyCount: exchange.request.body.count)
+            bodyCount: Int32(clamping: exchange.request.body.count),
+            checksum: exchange.headers.idempotencyKey == nil ? BodyChecksum.of(exchange.request) : 0
+        )
         guard let mark = workGuard.beginUnlessHeld(work) else { throw .unavailable }
         return mark
     }

@@ -38,8 +38,10 @@ package enum MoneyPlace: Hashable, Sendable {
 /// A piece of work that a node is doing. Its name is made only after a trap, or while some work is
 /// set aside, so the cases on a payment's path allocate nothing.
 package enum Work: Sendable {
-    /// At the node that the client has reached. A body may hold a card, so only its size counts.
-    case request(MerchantMode, route: String, path: String, variant: String, bodyCount: Int)
+    /// At the node that the client has reached. The checksum is zero where a key tells it apart.
+    case request(
+        MerchantMode, route: String, path: String, variant: String, bodyCount: Int32,
+        checksum: UInt16)
     /// At the shard's leader.
     case command(MerchantMode, kind: String, fingerprint: [UInt8])
     /// The same without an idempotency key, and so without a fingerprint.
@@ -52,10 +54,10 @@ package enum Work: Sendable {
 
     package var name: WorkName {
         switch self {
-        case .request(let owner, let route, let path, let variant, let bodyCount):
+        case .request(let owner, let route, let path, let variant, let bodyCount, let checksum):
             WorkName(
                 "request \(route) of \(owner.label)",
-                WorkName.digest(Array("\(path) \(variant) \(bodyCount)".utf8)))
+                WorkName.digest(Array("\(path) \(variant) \(bodyCount) \(checksum)".utf8)))
         case .command(let owner, let kind, let fingerprint):
             WorkName("command \(kind) of \(owner.label)", WorkName.digest(fingerprint))
         case .keylessCommand(let owner, let kind, let command):
@@ -102,11 +104,13 @@ extension Work {
     }
 
     /// Each address is a family of its own, as a page names no merchant.
-    package static func page(_ path: String, query: String, bodyCount: Int) -> Work {
+    package static func page(_ path: String, query: String, bodyCount: Int, checksum: UInt16)
+        -> Work
+    {
         .other {
             WorkName(
                 "page \(WorkName.digest(Array(path.utf8)))",
-                WorkName.digest(Array("\(query) \(bodyCount)".utf8)))
+                WorkName.digest(Array("\(query) \(bodyCount) \(checksum)".utf8)))
         }
     }
 

@@ -2,6 +2,7 @@ import Clearing
 import Cluster
 package import Environment
 package import Gateway
+import Payments
 import Primitives
 
 /// Keeps a break open for as long as money waits for work that is set aside. It is no chore of the
@@ -20,6 +21,12 @@ package actor AsideBreaks: ShardService {
     package func doChores() async {
         let list = shard.work.list
         guard list != shown, shard.host.clusterVersion.supports(.settlement) else { return }
+        for entry in list.entries where entry.state == .released {
+            guard shown.releaseTime(of: entry.name) != entry.since,
+                case .withObject(let stem)? = entry.money, shard.holds(stem.slot)
+            else { continue }
+            await TransactionActor.reverseHeldApprovals(of: PaymentID(stem: stem), in: shard)
+        }
         await shard.lanes.enter(.treasury)
         defer { shard.lanes.leave(.treasury) }
         var rows: [MoneyRow] = []
