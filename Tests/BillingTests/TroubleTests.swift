@@ -189,6 +189,51 @@ struct TroubleTests {
         #expect(world.last.attemptCount == open.attemptCount)
     }
 
+    @Test(
+        "a running attempt whose stop a crash has lost is the last",
+        arguments: ["nothing", "edit", "early step", "timer", "debit"],
+        [World.Issuer.declines, .isUnreachable, .approves])
+    func lostStopOfAttempt(meanwhile: String, issuer: World.Issuer) throws {
+        let id = try world.subscribe(world.price(1000))
+        world.issuer = .isSilent
+        try world.advance(days: 30, hours: 1)
+        let running = world.last
+        try #require(running.autoAdvance && running.awaitsAnswer)
+        try world.cancel(id)
+        world.insert(.invoice(running))
+        switch meanwhile {
+        case "edit": try world.run(.updateInvoice(running.id, InvoiceUpdate()))
+        case "early step": try world.step(RecordID(.invoice, running.id.stem))
+        case "timer": try world.advance(hours: 1)
+        case "debit": try world.report(.debiting, of: running.id)
+        default: break
+        }
+        world.issuer = issuer
+        try world.report(
+            issuer == .approves
+                ? .succeeded(amount: 1000) : .failed(isFinal: false, needsAuthentication: false),
+            of: running.id)
+        #expect(!world.last.autoAdvance && world.billing.invoices.isEmpty)
+        try world.advance(days: 30)
+        #expect(world.attempts.count == 2)
+        #expect(world.last.amountPaid == (issuer == .approves ? 1000 : 0))
+    }
+
+    @Test("a requested attempt whose stop a crash has lost is not made", arguments: [true, false])
+    func lostStopOfRequest(isEdited: Bool) throws {
+        let id = try world.subscribe(world.price(1000))
+        world.issuer = .declines
+        try world.advance(days: 31)
+        var requested = world.last
+        (requested.interrupted, requested.due) = (requested.collection, world.now)
+        requested.collection = .requested(InvoiceAttempt())
+        try world.cancel(id)
+        world.insert(.invoice(requested))
+        if isEdited { try world.run(.updateInvoice(requested.id, InvoiceUpdate())) }
+        try world.advance(days: 30)
+        #expect(world.attempts.count == 2 && !world.last.autoAdvance)
+    }
+
     @Test("a renewal beyond the largest charge leaves the rest in the balance")
     func largeTotal() throws {
         try world.subscribe(world.price(1000))

@@ -79,8 +79,7 @@ public enum BillingEngine {
             else { return }
             try collecting.step(found, until: until)
         case .payment(let id, let progress):
-            guard let found = try open(id, in: work) else { return }
-            var invoice = try collecting.stoppingOrphan(found)
+            guard var invoice = try open(id, in: work) else { return }
             try collecting.follow(&invoice, progress)
             work.put(invoice)
         case .attemptRefused(let id):
@@ -110,7 +109,7 @@ public enum BillingEngine {
     {
         guard let invoice = try work.invoice(id) else { return nil }
         try work.open(invoice.customer, alongWith: invoice.neighbors)
-        return invoice
+        return try Collecting(work: work).stoppingOrphan(invoice)
     }
 
     private static func run(_ command: BillingCommand, in work: BillingWork) throws(BillingStop) {

@@ -105,9 +105,8 @@ package actor InvoicingService: BillingRole {
             guard case .recordChanged(.subscription(let one), _) = $0 else { return false }
             return one.id == invoice.subscription && one.status.ended != nil
         }
-        // Its own timer stops an invoice whose subscription has ended.
-        let hasTimer = invoice.testClock == nil && BillingEngine.nextStep(of: stored) != nil
-        return hasEnded && hasTimer ? .behind : .ahead
+        // The end makes it an orphan, which the engine stops before any other step of it.
+        return hasEnded ? .behind : .ahead
     }
 
     private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {

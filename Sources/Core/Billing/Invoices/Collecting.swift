@@ -56,7 +56,7 @@ struct Collecting {
     }
 
     /// The customer lists the invoices that outlast their subscription. One that it does not list
-    /// has missed its stop, by a restore or by a crash during a large cancellation.
+    /// may have missed its stop, by a restore or by a crash during a large cancellation.
     private func isOrphan(_ invoice: Invoice) throws(BillingStop) -> Bool {
         try work.subscription(invoice.subscription)?.status.ended != nil
             && !work.billing.invoices.contains(invoice.id)
@@ -64,8 +64,15 @@ struct Collecting {
 
     /// Makes up for a missed stop, as any other change would list the invoice again.
     func stoppingOrphan(_ invoice: Invoice) throws(BillingStop) -> Invoice {
-        guard Timers.nextStep(of: invoice) != nil, !work.isCustomerGone, try isOrphan(invoice)
-        else { return invoice }
+        let needsStop =
+            switch invoice.collection {
+            case .finalizes, .scheduled: true
+            case .running: invoice.autoAdvance
+            // Undoing a tentative invoice changes coupons, so it is left to its own step.
+            case .requested: invoice.autoAdvance && invoice.tentative == nil
+            case .none, .closing, .held: false
+            }
+        guard needsStop, !work.isCustomerGone, try isOrphan(invoice) else { return invoice }
         try stop(invoice)
         return try work.invoice(invoice.id) ?? invoice
     }

@@ -96,7 +96,12 @@ struct Timers {
         subscription.invoices = hasEnded ? [] : invoices.map(\.id)
         subscription.isWaiting = try isHeldBack(subscription)
         work.billing.subscriptions.set(subscription.id, isListed: !hasEnded)
-        if hasEnded { for one in invoices { work.billing.invoices.set(one.id, isListed: true) } }
+        for one in invoices where hasEnded {
+            // The stop of a running invoice may follow in a later entry, which a crash can lose.
+            // Unlisted, it is an orphan, whose next step stops it and lists it again.
+            let isStopped = BillingEngine.onlyStops(.invoice(one), after: work.stored[one.id.row])
+            work.billing.invoices.set(one.id, isListed: !isStopped)
+        }
 
         if subscription.visibility == .unannounced,
             let first = try work.invoice(subscription.latestInvoice), first.tentative == nil,
