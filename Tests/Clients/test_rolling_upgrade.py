@@ -89,6 +89,9 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
         lambda: [(it["name"], it["is_on"]) for it in set_flags()] == [("rebalancing", False)]
     )
     assert "no upgrade waits" in refused(64, "cluster", "upgrade", "--confirm")
+    # In this order, an interruption between the two cannot leave the hold's `rebalancing off`.
+    log = json.dumps(must("audit")["lines"])
+    assert log.rindex("name=rebalancing") < log.rindex("name=state_checksums")
 
 
 @pytest.mark.long

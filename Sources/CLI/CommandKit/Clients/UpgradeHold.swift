@@ -38,7 +38,9 @@ extension AdminOption {
 
     package func setOlderHold(_ isHeld: Bool, in cluster: ClusterPage) throws {
         let former = isHeld ? [] : settingsBeforeHold()
-        for held in FlagSetting.ofUpgrade {
+        // Rebalancing is held last and restored first, so an interruption leaves only the checksums
+        // on, which is their default.
+        for held in isHeld ? FlagSetting.ofUpgrade : FlagSetting.ofUpgrade.reversed() {
             if isHeld { try set(held.flag, to: cluster.setting(of: held.flag)) }
             try set(held.flag, to: isHeld ? held.isOn : former.first { $0.flag == held.flag }?.isOn)
         }
