@@ -191,6 +191,80 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         #expect(Returning(late.sides).obstacle?.reason == .periodEnded)
     }
 
+    @Test("a copied marker does not take over a payer's cancellation")
+    func copiedMarker() throws {
+        let move = try MovingWorld(count: 2)
+        try move.cutOver()
+        move.there[1].isEnding = false
+        try move.advance()
+        (move.there[1].isEnding, move.there[1].marker) = (true, move.there[0].marker)
+        try move.reach("2026-05-01")
+        #expect(move.periods == [may])
+    }
+
+    @Test("the way back carries a cancellation to one that has lost its marker and its end")
+    func backWithoutMarker() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        try move.world.update(move.id) { $0.cancelsAtPeriodEnd = true }
+        try move.commit(Returning(move.sides).beginning)
+        (move.there[0].isEnding, move.there[0].marker) = (false, nil)
+        try move.advance()
+        #expect(move.there[0].isEnding)
+    }
+
+    @Test("the gateway's own facts overrule the marker")
+    func evidence() throws {
+        let move = try MovingWorld()
+        let cleared: JSONValue = ["canceled_at": JSONValue(may.start.seconds)]
+        let marked = Marker(move.world.owner).restored(in: cleared)
+        var here: Subscription? = move.here
+        /// With the marker, and without it.
+        func verdicts(_ state: Handover.State, _ edit: (inout EndEvidence) -> Void = { _ in })
+            -> [EndEvidence.Verdict]
+        {
+            var evidence = EndEvidence(move.world.owner, here: here, state: state)
+            edit(&evidence)
+            return [marked, cleared].map(evidence.verdict)
+        }
+        #expect(verdicts(.atSource) == [.gateway, .payer])
+        #expect(verdicts(.atSource) { $0.forgotten = may } == [.gateway, .unclear])
+        #expect(verdicts(.atSource) { $0.forgotten = june } == [.gateway, .payer])
+        #expect(verdicts(.marking([])) == [.gateway, .unclear])
+        #expect(verdicts(.marking([])) { $0.isJustMarked = true } == [.gateway, .gateway])
+        here?.custody = .promised(until: may.end)
+        #expect(verdicts(.promised([])) == [.gateway, .gateway])
+        #expect(verdicts(.promised([])) { $0.forgotten = may } == [.gateway, .unclear])
+        #expect(verdicts(.promised([])) { ($0.forgotten, $0.isNamed) = (may, true) }[1] == .gateway)
+        #expect(verdicts(.returning([])) == [.gateway, .unclear])
+        here?.cancellation = .init(at: may.end, isAtPeriodEnd: true, requested: may.start)
+        #expect(verdicts(.returning([])) { $0.isNamed = true } == [.gateway, .payer])
+        here?.custody = .source
+        #expect(verdicts(.atSource) == [.unclear, .payer])
+        here = nil
+        #expect(verdicts(.atSource) == [.unclear, .payer])
+        #expect(verdicts(.atSource) { $0.forgotten = may } == [.gateway, .unclear])
+    }
+
+    @Test("a user who puts the marker back cancels nothing, and hides no cancellation")
+    func editedEvents() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        func cancels(key: JSONValue, _ previous: JSONValue) throws -> Bool {
+            let json: JSONValue = [
+                "type": "customer.subscription.updated", "livemode": false,
+                "request": ["id": "req_1", "idempotency_key": key],
+                "data": ["object": move.there[0].json, "previous_attributes": previous],
+            ]
+            return try #require(RelayedEvent(json, of: move.world.owner)).hiddenCancellation != nil
+        }
+        let added: JSONValue = ["metadata": [Marker.key: .null]]
+        let both: JSONValue = ["metadata": [Marker.key: .null], "cancel_at_period_end": false]
+        let keys: [JSONValue] = ["sunny_move_1", "shop", .null]
+        #expect(try keys.map { try cancels(key: $0, added) } == [true, false, false])
+        #expect(try keys.map { try cancels(key: $0, both) } == [false, true, false])
+    }
+
     @Test("the relay drops the marker's events, and finds a cancellation that the marker hides")
     func events() throws {
         let move = try MovingWorld()

@@ -410,6 +410,21 @@ def test_cleared_metadata_at_stripe_ends_no_subscription(shop: Shop) -> None:
 
 
 @pytest.mark.long
+def test_a_marker_on_a_canceled_subscription_does_not_revive_it(shop: Shop) -> None:
+    moved, canceled = shop.there.subscribe(), shop.there.subscribe()
+    path = f"subscriptions/{canceled['id']}"
+    shop.there.post(path, cancel_at_period_end=True)
+    shop.move("in")
+    shop.move("cut-over", "--old-endpoint", shop.old_endpoint(), "--yes")
+    marker = shop.there.get(f"subscriptions/{moved['id']}")["metadata"]["sunny_move"]
+    # The form of 0.4.0 names no subscription.
+    shop.there.post(path, metadata={"sunny_move": marker.split(":")[0]})
+    shop.move("in")
+    assert shop.here.get(path)["cancel_at_period_end"]
+    assert shop.findings() == {canceled["id"]: "canceling"}
+
+
+@pytest.mark.long
 def test_the_console_starts_a_dry_run_and_shows_its_report(shop: Shop, browser: Browser) -> None:
     shop.there.subscribe()
     taxed = shop.there.subscribe(automatic_tax={"enabled": True})

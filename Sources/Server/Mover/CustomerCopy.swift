@@ -16,6 +16,8 @@ import WebWire
 struct CustomerCopy: Sendable {
     private let source: Source
     private let catalog: CatalogCopy
+    /// The subscriptions whose marks Stripe has just accepted.
+    var justMarked: [String] = []
     private var replica: Replica<GatewayMachine> { source.shard.replica }
     private var owner: MerchantMode { source.owner }
 
@@ -148,23 +150,45 @@ struct CustomerCopy: Sendable {
         if json["discounts"].elements.contains(where: { $0.text != nil }) {
             json = try await subscription(foreign) ?? json
         }
-        if await hasLostMarker(json, named: foreign) { json = Marker(owner).restored(in: json) }
+        json = try await judged(json, named: foreign)
         guard json["items"]["has_more"] == true else { return json }
         let items = try await source.calls.all("/subscription_items", [("subscription", foreign)])
         return .object(
             json.members.map { $0.name == "items" ? .init("items", ["data": .array(items)]) : $0 })
     }
 
-    /// Whether a promised subscription still has the gateway's cancellation, without the marker.
-    private func hasLostMarker(_ json: JSONValue, named foreign: String) async -> Bool {
-        guard !Marker(owner).isOn(json), await source.aliases.wasMarked(Marker.name(of: json)),
-            let here: Subscription = await replica.stored(owner.stem(ofImported: foreign)),
-            case .promised = here.custody
-        else { return false }
-        let handover: Handover? = await replica.stored(here.customer.stem)
-        // The way back removes only the marker from one that the payer has canceled here.
-        if case .returning? = handover?.state { return here.cancellation == nil }
-        return true
+    /// One that ends with its period gets the marker if that end is the gateway's, or loses it.
+    private func judged(_ json: JSONValue, named foreign: String) async throws(SourceFault)
+        -> JSONValue
+    {
+        guard json["cancel_at_period_end"] == true else { return json }
+        let (marker, stem) = (Marker(owner), owner.stem(ofImported: foreign))
+        let marked = marker.restored(in: json)
+        let here: Subscription? = await replica.stored(stem)
+        guard marker.ends(marked), here?.custody != .own else { return json }
+        // Retention has removed it.
+        if here == nil, await source.aliases.alias(stem) != nil { return json }
+        var handover: Handover?
+        if let here { handover = await replica.stored(here.customer.stem) }
+        var evidence = EndEvidence(owner, here: here, state: handover?.state ?? .atSource)
+        evidence.isNamed = await source.aliases.wasMarked(Marker.name(of: json))
+        evidence.isJustMarked = justMarked.contains(foreign)
+        evidence.forgotten = await forgotten()
+        let verdict = evidence.verdict(on: json)
+        if verdict == .unclear, !catalog.isDry {
+            try await source.note(Tally(.subscription, foreign, EndEvidence.doubt))
+        }
+        return verdict == .gateway ? marked : marker.removed(from: json)
+    }
+
+    /// From the move's beginning until a restored cluster has opened, by the clock of the mode.
+    private func forgotten() async -> Period? {
+        guard let restoration = await replica.restoration() else { return nil }
+        let now = source.now
+        let lead = now.milliseconds - source.shard.clock.nextStamp().milliseconds
+        let end = restoration.openedAt?.advanced(byMilliseconds: lead) ?? now
+        let start = await source.move()?.created ?? end
+        return Period(start: min(start, end), end: end)
     }
 
     /// Stripe has no list of mandates. A method's setup names its mandate, as its debits do.

@@ -87,7 +87,8 @@ struct CustomerHandover: Sendable {
                 guard try await send(writes, &sent) else {
                     return Result(stay: Stay(.refusedByStripe))
                 }
-                side = try await reader.read(mayMark: wanted == .cutOver)
+                let accepted = writes.filter { sent[$0] == .accepted }
+                side = try await reader.read(mayMark: wanted == .cutOver, after: accepted)
             case .wait, .rest: return result
             }
         }

@@ -72,7 +72,7 @@ struct Relay {
         let id = CustomerID(stem: source.aliases.stem(for: foreign))
         var isFollowed = true
         let custody = await subscription(of: event)?.custody
-        if case .promised? = custody, event.isEcho, event.hiddenCancellation == nil { return false }
+        if case .promised? = custody, event.isEcho, event.cancellation == nil { return false }
         do {
             try await source.following(before: deadline) { () throws(SourceFault) in
                 if await shard.replica.record(RecordID(.handover, id.stem)) != nil {
@@ -92,18 +92,31 @@ struct Relay {
         let isAtSource = await shard.replica.customer(id)?.details?.billing.isAtSource == true
         let subscription = await subscription(of: event)
         let hasMoved = handover?.state ?? .atSource != .atSource && !isAtSource
-        let isOwnEnd =
-            await source.aliases.wasMarked(event.ending)
-            && subscription?.custody ?? .source != .source
-        if !isOwnEnd, event.passes(customerHasMoved: hasMoved, custody: subscription?.custody) {
-            return true
-        }
+        let isNamed = await source.aliases.wasMarked(event.ending)
+        let isTaken = subscription?.custody ?? .source != .source
+        let isLast = event.type == "customer.subscription.deleted" && event.ending != nil
+        let isOwnEnd = isTaken && (isNamed || isLast)
+        let passes =
+            !isOwnEnd && event.passes(customerHasMoved: hasMoved, custody: subscription?.custody)
+        if passes, !isTaken || event.cancellation == nil { return true }
         // The fate of a dropped event may depend on a step that is still to come.
         guard isFollowed, handover?.isUnderway != true else { throw .silent }
-        if let time = event.hiddenCancellation, let subscription, let name = event.subscription {
-            try await cancel(subscription, named: name, at: time)
+        guard let subscription, let name = event.subscription else { return false }
+        if subscription.isEndingAtSource {
+            // The marker was gone before the gateway could read it back.
+            if event.isMark, !isNamed, event.cancellation == nil {
+                try await source.note(Tally(.subscription, name, EndEvidence.doubt))
+            }
+            return !event.isEcho
         }
-        return false
+        if let time = isOwnEnd ? event.cancellation : event.hiddenCancellation {
+            try await cancel(subscription, named: name, at: time)
+        } else if passes, subscription.status.ended == nil, subscription.cancellation == nil {
+            // This cancellation may have been undone before the cut-over.
+            let stay = Stay(.changedOnBothSides, "If the payer has canceled, cancel it here.")
+            try await source.note(Tally(.subscription, name, stay))
+        }
+        return passes
     }
 
     private func subscription(of event: RelayedEvent) async -> Subscription? {

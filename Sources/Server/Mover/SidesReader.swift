@@ -20,7 +20,12 @@ struct SidesReader: Sendable {
     /// Brings the mirror up to date on the way.
     ///
     /// - Parameter mayMark: whether a cut-over of the customer is wanted.
-    func read(mayMark: Bool) async throws(SourceFault) -> SourceSide {
+    /// - Parameter accepted: the writes since the last read.
+    func read(mayMark: Bool, after accepted: [SourceWrite] = []) async throws(SourceFault)
+        -> SourceSide
+    {
+        var copy = self.copy
+        copy.justMarked = accepted.filter { $0.action == .mark }.map(\.object)
         guard let handover: Handover = await replica.stored(id.stem) else { throw .silent }
         var read = try await copy.read(
             foreign, withTransactions: mayMark || handover.due != nil)
@@ -99,6 +104,7 @@ struct SidesReader: Sendable {
             let customer = await replica.customer(id)
         else { return nil }
         var sides = BothSides(handover, customer, side, now: source.now)
+        sides.bindsMarkers = source.shard.host.clusterVersion.supports(.adoptionFacts)
         let listed = customer.details?.billing.subscriptions ?? []
         for id in listed + side.subscriptions.map(\.id) + handover.promises.map(\.subscription) {
             sides.here[id] = await replica.stored(id.stem)

@@ -51,7 +51,7 @@ actor SourceAudit: LoopActor {
         guard let line else { throw .silent }
         let digest = sha256Digest(of: source.owner.encoded + seed + write.identity)
         let key = String(decoding: digest.map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
-        let answer = try? await source.calls.send(write.call(key: "sunny_move_" + key))
+        let answer = try? await source.calls.send(write.call(key: Marker.requestPrefix + key))
         if isPlanned {
             statuses[write.object] = answer?.status ?? 0
         } else {

@@ -17,6 +17,8 @@ public struct BothSides: Sendable {
     /// Whether a card was attached or detached here.
     public var hasOtherCards = false
     public var isRelayOn = true
+    /// Whether all nodes know a marker that names its subscription.
+    public var bindsMarkers = true
     public var source: SourceSide
     public var sent: [SourceWrite: Outcome] = [:]
     /// By the clock of the mode.

@@ -11,12 +11,23 @@ public struct Marker: Sendable {
 
     public init(_ owner: MerchantMode) { value = owner.merchant.description }
 
-    public func isOn(_ object: JSONValue) -> Bool { object["metadata"][Self.key].text == value }
+    /// A value that means nothing on another subscription.
+    func value(for foreign: String) -> String { "\(value):\(foreign)" }
 
+    public func isOn(_ object: JSONValue) -> Bool { isIn(object["metadata"], of: object) }
+
+    func isIn(_ metadata: JSONValue, of object: JSONValue) -> Bool {
+        let text = metadata[Self.key].text
+        return text == value || text == value(for: object["id"].text ?? "")
+    }
+
+    /// Begins the idempotency key of each write of a move.
+    public static let requestPrefix = "sunny_move_"
     public static let namePrefix = "marked_"
 
     /// Names a subscription's planned end, or a balance transaction, by members that no user can
-    /// edit. The gateway stores the names of its own. Another cancellation has another time.
+    /// edit. The gateway stores the names of its own. Another cancellation has another time, but
+    /// Stripe does not promise that other updates keep it.
     public static func name(of object: JSONValue) -> String? {
         guard let id = object["id"].text else { return nil }
         guard object["object"] == "subscription" else { return namePrefix + id }
@@ -26,8 +37,15 @@ public struct Marker: Sendable {
 
     /// The object as if no user had removed or changed its marker.
     public func restored(in object: JSONValue) -> JSONValue {
-        var metadata = object["metadata"].members.filter { $0.name != Self.key }
-        metadata.append(.init(Self.key, .string(value)))
+        replacing(in: object, by: [.init(Self.key, .string(value))])
+    }
+
+    public func removed(from object: JSONValue) -> JSONValue {
+        isOn(object) ? replacing(in: object, by: []) : object
+    }
+
+    private func replacing(in object: JSONValue, by entries: [JSONValue.Member]) -> JSONValue {
+        let metadata = object["metadata"].members.filter { $0.name != Self.key } + entries
         let others = object.members.filter { $0.name != "metadata" }
         return .object(others + [.init("metadata", .object(metadata))])
     }

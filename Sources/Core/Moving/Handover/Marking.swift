@@ -64,9 +64,9 @@ public struct Marking {
     }
 
     func mark(_ one: SourceSide.Subscription) -> SourceWrite {
-        SourceWrite(
-            .mark, one.foreign,
-            [("cancel_at_period_end", "true"), (Marker.parameter, sides.marker.value)])
+        let value = sides.bindsMarkers ? sides.marker.value(for: one.foreign) : sides.marker.value
+        return SourceWrite(
+            .mark, one.foreign, [("cancel_at_period_end", "true"), (Marker.parameter, value)])
     }
 
     private func unmark(_ one: SourceSide.Subscription) -> SourceWrite {

@@ -58,7 +58,9 @@ struct PromiseCheck {
         guard sides.marker.isOn(there.json) else {
             next = there.copy ?? here
             next.custody = .source
-            remark(.resumedAtStripe)
+            if !there.hasEnded, there.json["cancel_at_period_end"] != true {
+                remark(.resumedAtStripe)
+            }
             return (next, nil)
         }
         guard sides.marker.ends(there.json) else {

@@ -9,6 +9,8 @@ public struct RelayedEvent: Sendable {
     private let object: JSONValue
     private let previous: JSONValue
     private let marker: Marker
+    /// Whether it names a request that was not the move's. Versions before 2017-05-25 show no key.
+    private let isByUser: Bool
 
     /// The events that keep the mirrors fresh, and show the fate of the promises.
     public static let neededTypes =
@@ -23,6 +25,11 @@ public struct RelayedEvent: Sendable {
         else { return nil }
         (self.type, marker) = (type, Marker(owner))
         (object, previous) = (event["data"]["object"], event["data"]["previous_attributes"])
+        let request = event["request"]
+        // Taking the gateway's mark for a user's would cancel here, so that needs another's key.
+        let isKeylessEdit = request["id"].text != nil && previous["cancel_at_period_end"] != false
+        let key = request["idempotency_key"].text
+        isByUser = key.map { !$0.hasPrefix(Marker.requestPrefix) } ?? isKeylessEdit
     }
 
     /// The customer whose own record, card, subscription or entitlements it is about.
@@ -54,19 +61,30 @@ public struct RelayedEvent: Sendable {
     }
 
     /// Whether it shows only that the gateway has set or removed the marker.
-    public var isEcho: Bool { previous["metadata"].members.contains { $0.name == Marker.key } }
+    public var isEcho: Bool {
+        !isByUser && previous["metadata"].members.contains { $0.name == Marker.key }
+    }
+
+    /// Whether it shows that the gateway has set the marker.
+    public var isMark: Bool {
+        isEcho && marker.ends(object) && !marker.isIn(previous["metadata"], of: object)
+    }
 
     /// The time of a cancellation that the payer or the merchant has asked for, and that the marker
     /// hides. The gateway sets marker and cancellation together, so one alone is theirs.
-    public var hiddenCancellation: Timestamp? {
-        guard type == "customer.subscription.updated", marker.ends(object) else { return nil }
-        if isEcho, let planned = Timestamp(source: previous["cancel_at"].integer) { return planned }
+    public var hiddenCancellation: Timestamp? { marker.ends(object) ? cancellation : nil }
+
+    /// The same with or without the marker.
+    public var cancellation: Timestamp? {
+        guard type == "customer.subscription.updated", marker.ends(marker.restored(in: object))
+        else { return nil }
+        if isMark, let planned = Timestamp(source: previous["cancel_at"].integer) { return planned }
         let isNewlyEnding = previous["cancel_at_period_end"] == false
         // On a portal page that was opened before the mark, only the payer's reason is new.
         let hasNewReason =
             previous["cancellation_details"] != .null
             && object["cancellation_details"]["feedback"] != .null
-        return isEcho == isNewlyEnding && !hasNewReason
+        return isMark == isNewlyEnding && !hasNewReason
             ? nil : Timestamp(source: object.periodSeconds("end"))
     }
 

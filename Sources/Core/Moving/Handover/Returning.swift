@@ -127,7 +127,8 @@ public struct Returning {
         let (here, there) = pair
         guard !there.hasEnded else { return nil }
         guard here.status.ended == nil else { return SourceWrite(.cancel, there.foreign) }
-        guard sides.marker.isOn(there.json) else { return nil }
+        let isRevived = here.cancellation != nil && there.json["cancel_at_period_end"] != true
+        guard sides.marker.isOn(there.json) || isRevived else { return nil }
         var form: SourceWrite.Form = [
             ("cancel_at_period_end", "\(here.cancellation != nil)"), (Marker.parameter, ""),
         ]

@@ -3,7 +3,7 @@ public import Payments
 /// The reason why one of Stripe's objects does not move.
 public struct Stay: Error, Hashable, Sendable {
     public let reason: StayReason
-    /// The name of a field, or the id of another object. Never a value.
+    /// The name of a field, the id of another object, or a remedy. Never a value.
     public let detail: String?
 
     public init(_ reason: StayReason, _ detail: String? = nil) {
