@@ -128,6 +128,27 @@ def test_the_shares_alone_restore_behind_a_rotation(site: Site, tmp_path: Path) 
     assert not kept.exists(), "a closed copy leaves the original's destination alone"
 
 
+def test_a_new_cluster_waits_for_the_copy_of_its_first_key(site: Site) -> None:
+    cluster = SiteCluster(site, vault={"pkcs11": {"folder": "vault"}})
+    cluster.copy_keyring_to(no_folder := site.folder / "keyrings")
+    no_folder.touch()
+    config = ["--config", *cluster.files]
+    must("vault", "init", *config)
+
+    def start_and_see_it_wait() -> None:
+        cluster.start_node("eu-1")
+        eventually(lambda: "repair backup.keyring.destination" in cluster.read("/readyz"))
+
+    start_and_see_it_wait()
+    assert "\nsunny_keyring_destination_failing 1\n" in cluster.read("/metrics")
+    cluster.processes["eu-1"].terminate()
+    assert cluster.processes["eu-1"].wait(30) == 0
+    start_and_see_it_wait()
+    must("backup", "keyring", site.folder / "safe", *config)
+    cluster.await_all_ready()
+    assert cluster.pay(1000).status == "succeeded"
+
+
 def test_a_destination_that_hangs_is_reported_and_an_operator_steps_in(site: Site) -> None:
     cluster, keys = SiteCluster(site), site.folder / "credentials"
     keys.write_text("aws_access_key_id=a\naws_secret_access_key=b\n")

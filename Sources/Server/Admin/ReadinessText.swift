@@ -25,6 +25,11 @@ package enum ReadinessText {
         case .awaitsFounder(let name):
             "waiting for \(name): the first start after a restore needs every node"
         case .keysUnconfirmed: "waiting for the keyring of a peer"
+        case .awaitsKeyringCopy(let failure):
+            "waiting for the first copy of the keyring"
+                + (failure.map {
+                    ": \($0); repair backup.keyring.destination, or run sunny backup keyring"
+                } ?? "")
         case .noLink(let gaps):
             "\(noLink): \(gaps.map(text).joined(separator: ", "))"
         }

@@ -21,6 +21,8 @@ public enum UnreadyReason: Hashable, Sendable {
     case vaultUnavailable(VaultError)
     /// A new member has not compared its keyring with a peer's.
     case keysUnconfirmed
+    /// The first key has no copy; with the last error of the keyring's destination.
+    case awaitsKeyringCopy(failure: String?)
     /// The cluster was restored, and is not open yet.
     case closed
     case awaitsFounder(String)
@@ -32,7 +34,8 @@ public enum UnreadyReason: Hashable, Sendable {
         switch self {
         case .noLeader, .opening, .behind: true
         case .noLink(let gaps): gaps.contains { $0.reason == .noOwner || $0.reason == .opening }
-        case .noRoom, .vaultUnavailable, .keysUnconfirmed, .closed, .awaitsFounder, .onProbation:
+        case .noRoom, .vaultUnavailable, .keysUnconfirmed, .awaitsKeyringCopy, .closed,
+            .awaitsFounder, .onProbation:
             false
         }
     }
@@ -53,7 +56,7 @@ package struct FaultScope: Sendable {
     package func own(among reasons: [UnreadyReason]) -> [UnreadyReason] {
         reasons.compactMap { reason in
             switch reason {
-            case .keysUnconfirmed, .awaitsFounder, .onProbation: return reason
+            case .keysUnconfirmed, .awaitsKeyringCopy, .awaitsFounder, .onProbation: return reason
             case .vaultUnavailable: return isVaultFaultShared ? nil : reason
             case .noLeader: return isCutOff ? reason : nil
             case .behind(let groups):
@@ -70,6 +73,9 @@ extension Node {
     /// Empty while the node takes payments, and everything that was committed is in its replicas.
     public func unreadyReasons() async -> [UnreadyReason] {
         if let awaitedFounder { return [.awaitsFounder(awaitedFounder)] }
+        if await vault.awaitsFirstCopy {
+            return [.awaitsKeyringCopy(failure: await vault.copier.status.failure)]
+        }
         var reasons: [UnreadyReason] = []
         if let failure = await vault.failure { reasons.append(.vaultUnavailable(failure)) }
         if cluster.isOnProbation { reasons.append(.onProbation) }

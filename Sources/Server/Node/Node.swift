@@ -214,8 +214,10 @@ public actor Node: LoopActor {
         return options
     }
 
-    /// Joins the shards' elections, connects the links, and serves afterwards.
+    /// Joins the shards' elections, connects the links, and serves afterwards. Starts nothing if it
+    /// is cancelled while the first key waits for its copy.
     public func start() async {
+        if closedBy == nil, await !vault.awaitFirstCopy() { return }
         cluster.onLoop { [closedBy] in $0.isClosed = closedBy != nil }
         await startGate.start { [hosts] in hosts.replicas.first { $0.host.servingTerm != nil } }
         let syncs = metrics.histogram(

@@ -69,13 +69,18 @@ struct VaultInitCommand: ParsableCommand {
         }
         try VaultFiles.store(keyring, of: vault)
         let last = keyFile.map { "\n4. Run sunny vault rotate, and remove every copy of \($0)." }
+        let start =
+            file.backup != nil && file.backup?.keyring == nil
+            ? "Copy the keyring, which every restore needs: sunny backup keyring FOLDER --config "
+                + "\(hsm.config)\n   Then start this node."
+            : "Start this node."
         output.tell(
             report,
             """
             \(report.text)
 
             1. Give custodians their shares: sunny vault custodians FOLDER --config \(hsm.config)
-            2. Start this node.
+            2. \(start)
             3. On each other node of the jurisdiction: sunny vault enroll --config FILE\(last ?? "")
             """)
     }

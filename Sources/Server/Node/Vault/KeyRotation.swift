@@ -63,9 +63,6 @@ actor KeyRotation: LoopActor, AskHandler {
 
     /// Before the groups start.
     func start() async {
-        if await vault.notedVersion == nil, await !cluster.isClosed {
-            await vault.copier.keepFirstKey()
-        }
         // No key was destroyed without the consent of a founder, or of a member that has sealed.
         let isFounder = cluster.seat.founding.nodes.contains { $0.id == cluster.seat.member }
         let isConfirmed = await vault.notedVersion != nil || isFounder

@@ -28,6 +28,8 @@ actor KeyringCopier: LoopActor {
     private var failure: String?
     /// The result of the last write: the keyring that the destination has.
     private var written = Result<Keyring?, any Error>.success(nil)
+    /// Whether a write has stored its keyring, or found a copy that replaces it.
+    private var hasWritten = false
     /// Nil unless a write is in flight.
     private var writeDeadline: MonotonicInstant?
     private(set) var isBusy = false
@@ -36,8 +38,6 @@ actor KeyringCopier: LoopActor {
     private static let patience = Duration.seconds(20)
     /// Shorter than the pause of rounds at rest, so that each of them retries.
     private static let retryPause = Duration.seconds(5)
-    /// Time for a second attempt.
-    private static let firstPatience = Duration.seconds(10)
     /// A lost copy is written again after this time. A check costs three requests.
     private static let checkPause = Duration.seconds(60)
 
@@ -70,16 +70,15 @@ actor KeyringCopier: LoopActor {
         return known?.isKept == true
     }
 
-    /// Waits for the copy of an HSM's first key, which is active from its beginning. A destination
-    /// that fails delays the node only briefly, and then raises its alert.
-    func keepFirstKey() async {
-        let (keyring, end) = (environment.vault.keys.keyring, loop.now + Self.firstPatience)
+    /// As `keep`, for an HSM's first key, which is active from its beginning. The copy is enough
+    /// without its record, so that a failing archive stops no node. Always true without a
+    /// destination: a configuration of release 0.4.0 has none, and must start.
+    func keepFirstKey() -> Bool {
+        let keyring = environment.vault.keys.keyring
         guard environment.vault.vault.isHardware, keyring.newest.number == 1,
             environment.keyringCopies?.destination != nil
-        else { return }
-        while !keep(keyring, mayWrite: true), loop.now < end {
-            await loop.sleep(for: .milliseconds(50))
-        }
+        else { return true }
+        return hasWritten || keep(keyring, mayWrite: true)
     }
 
     /// Returns the destination's error. A write that hangs goes on, and no other begins meanwhile.
@@ -92,6 +91,7 @@ actor KeyringCopier: LoopActor {
                 self.written = await parts.copyWorker.run(on: loop) {
                     Result<Keyring?, any Error> { try destination.store(keyring) ? keyring : nil }
                 }
+                if case .success = self.written { self.hasWritten = true }
                 self.writeDeadline = nil
             }
         }

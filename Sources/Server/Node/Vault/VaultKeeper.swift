@@ -25,6 +25,7 @@ actor VaultKeeper: LoopActor {
     private var isStored: Bool
     /// The sealing version that the state store names.
     private(set) var notedVersion: UInt32?
+    private(set) var awaitsFirstCopy = false
     private var isStopped = false
 
     /// Each attempt starts a process and logs in, so the pause doubles, up to that of two probes.
@@ -56,6 +57,20 @@ actor VaultKeeper: LoopActor {
     nonisolated var isHardware: Bool { environment.vault.vault.isHardware }
     nonisolated var firstProtectedKeys: ProtectedKeys? { environment.vault.protectedKeys }
     nonisolated func tell(_ notice: VaultNotice) { environment.onNotice(.vault(notice)) }
+
+    /// Holds a node's first start until its key can be recovered; false if the task is cancelled.
+    func awaitFirstCopy() async -> Bool {
+        guard notedVersion == nil else { return true }
+        while await !copier.keepFirstKey() {
+            awaitsFirstCopy = true
+            // The API listens already. `KeyRotation.start` permits sealing again.
+            cluster.updateKeys { $0.maySeal = false }
+            if Task.isCancelled { return false }
+            await loop.sleep(for: .milliseconds(50))
+        }
+        awaitsFirstCopy = false
+        return true
+    }
 
     func start() {
         guard let interval = environment.vault.vault.probeInterval else { return }

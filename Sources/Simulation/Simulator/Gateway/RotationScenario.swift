@@ -22,7 +22,8 @@ public enum RotationScenario {
     private static func play(_ world: World) throws -> [String] {
         let gateway = try GatewayWorld(world, nodeCount: 3, grows: false)
         let store = SimulatedArchive(world)
-        store.isDown = world.random.chance(1, in: 2)
+        // The record stays readable: by it, a node that has lost its disk starts during an outage.
+        (store.isDown, store.downPrefix) = (true, "keys/")
         for node in gateway.nodes {
             node.keyringStore = store
             node.keyPolicy.backupDays = 0
@@ -31,7 +32,10 @@ public enum RotationScenario {
         gateway.start()
         let recorder = ClientRecorder(gateway)
         let clients = gateway.makeClients(8, paymentCount: 4, recorder)
+        if try gateway.becomesReady(within: .seconds(30)) { return ["P1 key 1 has no copy"] }
+        store.isDown = false
         guard try gateway.becomesReady(within: .seconds(60)) else { return ["P7 no start"] }
+        store.isDown = world.random.chance(1, in: 2)
         for (place, client) in clients.dropLast().enumerated() {
             world.schedule(after: .seconds(2 * place)) { client.start() }
         }

@@ -17,24 +17,27 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     private var random: SeededRandom
     var isFaulty = true
     var isDown = false
+    /// Limits `isDown` to the names with this prefix.
+    var downPrefix = ""
     private var newestLog: String?
 
     init(_ world: World) { random = world.makeRandom("archive") }
 
-    private func mayFail() throws {
+    private func mayFail(_ name: String) throws {
+        let isDown = isDown && name.hasPrefix(downPrefix)
         if isDown || isFaulty && random.next() % 60 == 0 { throw ArchiveError("status 503") }
     }
 
     func get(_ name: String) throws -> [UInt8]? {
-        try mayFail()
+        try mayFail(name)
         return objects[name]
     }
 
     func put(_ bytes: [UInt8], as name: String) throws {
-        try mayFail()
+        try mayFail(name)
         objects[name] = bytes
         if name.contains("/log/") { newestLog = name }
-        try mayFail()
+        try mayFail(name)
     }
 
     func list(_ folder: String) -> [String] {
