@@ -188,7 +188,7 @@ components:
         id: {type: string}
         object: {const: move_finding}
         created: {type: integer}
-        detail: {type: [string, "null"], description: The name of a field or an id.}
+        detail: {type: [string, "null"], description: "The name of a field, an id, or a remedy."}
         livemode: {type: boolean}
         message: {type: string}
         reason: {type: string}
