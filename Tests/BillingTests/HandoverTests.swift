@@ -161,6 +161,24 @@ private let june = Period(start: date("2026-06-01"), end: date("2026-07-01"))
         #expect(move.balance == -200 && move.world.billing.balance == -200)
     }
 
+    @Test("a transaction that has lost its marker holds the balance until the edit is undone")
+    func editedTransaction() throws {
+        let move = try MovingWorld()
+        move.balance = -700
+        try move.cutOver()
+        let own = try #require(move.transactions.first)
+        move.transactions = [Marker(move.world.owner).removed(from: own)]
+        try move.advance()
+        #expect(Returning(move.sides).obstacle?.reason == .unreadable)
+        try move.commit(Returning(move.sides).beginning)
+        try move.advance()
+        #expect(move.reasons == [.unreadable] && move.there[0].isEnding)
+        #expect(move.balance == 0 && move.world.billing.balance == -700)
+        move.transactions = [own]
+        try move.goBack()
+        #expect(move.balance == -700 && move.world.billing.balance == -700)
+    }
+
     @Test("the way back carries cancellations", arguments: 0..<6)
     func back(stepCount: Int) throws {
         let move = try MovingWorld(count: 3)

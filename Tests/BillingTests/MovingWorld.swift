@@ -39,7 +39,7 @@ final class MovingWorld {
     var rejected: String?
     private(set) var writes: [SourceWrite] = []
     private(set) var reasons: [StayReason] = []
-    private var transactions: [JSONValue] = []
+    var transactions: [JSONValue] = []
     private var sent: [SourceWrite: BothSides.Outcome] = [:]
 
     var id: SubscriptionID { there[0].terms.id }
@@ -68,6 +68,9 @@ final class MovingWorld {
         var source = SourceSide(foreign: "cus_1")
         (source.details, source.debt) = (world.customer.details, debt)
         (source.balance, source.ownSum) = (balance, Marker(world.owner).sum(of: transactions))
+        if transactions.contains(where: { Marker(world.owner).hasMade($0) == nil }) {
+            source.balanceDoubt = Stay(.unreadable)
+        }
         source.currency = world.currency
         source.subscriptions = there.map { one in
             let json = Marker(world.owner).hidden(in: one.json)
@@ -143,6 +146,7 @@ final class MovingWorld {
             balance += amount
             transactions.append([
                 "amount": JSONValue(amount), "metadata": [Marker.key: JSONValue(marker)],
+                "type": "adjustment", "description": JSONValue(form["description"]),
             ])
         }
         guard let place = there.firstIndex(where: { "\($0.terms.id)" == write.object }) else {

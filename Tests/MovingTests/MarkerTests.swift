@@ -24,6 +24,21 @@ struct MarkerTests {
         #expect(Marker.name(of: ending(at: 1, isPlanned: false)) == nil)
     }
 
+    @Test("the marker alone does not decide whose a balance transaction is")
+    func transactions() throws {
+        let other = MerchantID(stem: try #require(IdentifierStem("00000000000000yyy")))
+        let values: [JSONValue] = ["\(owner.merchant)", .null, "changed", "\(other)"]
+        func verdicts(_ type: JSONValue, _ text: JSONValue) -> [Bool?] {
+            values.map {
+                Marker(owner)
+                    .hasMade(["type": type, "description": text, "metadata": [Marker.key: $0]])
+            }
+        }
+        #expect(verdicts("adjustment", "Moved to Sunny") == [true, nil, nil, false])
+        #expect(verdicts("adjustment", "Goodwill") == [nil, false, false, false])
+        #expect(verdicts("credit_note", "Moved to Sunny") == [false, false, false, false])
+    }
+
     @Test("an endpoint is the gateway's by its id or its target, whatever its metadata")
     func endpoints() {
         let all: [JSONValue] = [

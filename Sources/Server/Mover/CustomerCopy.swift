@@ -123,15 +123,25 @@ struct CustomerCopy: Sendable {
         if withTransactions || read.balance != billing.balance
             || read.balance != handover?.copiedBalance ?? 0
         {
+            let marker = Marker(owner)
             var transactions: [JSONValue] = []
             for one in try await calls.all(path + "/balance_transactions") {
-                let isOwn = await source.aliases.wasMarked(Marker.name(of: one))
-                transactions.append(isOwn ? Marker(owner).restored(in: one) : one)
+                let isNamed = await source.aliases.wasMarked(Marker.name(of: one))
+                guard let isOwn = isNamed ? true : marker.hasMade(one) else {
+                    let remedy = "Undo the edit of \(one.sourceID ?? "") at Stripe."
+                    read.balanceDoubt = Stay(.unreadable, remedy)
+                    continue
+                }
+                transactions.append(isOwn ? marker.restored(in: one) : marker.removed(from: one))
             }
-            read.ownTransactions = transactions.filter(Marker(owner).isOn).compactMap(Marker.name)
-            read.ownSum = Marker(owner).sum(of: transactions)
+            read.ownTransactions = transactions.filter(marker.isOn).compactMap(Marker.name)
+            if let doubt = read.balanceDoubt {
+                if !catalog.isDry { try await source.note(Tally(.customer, foreign, doubt)) }
+                return read
+            }
+            read.ownSum = marker.sum(of: transactions)
             // One of the gateway's may have come between the two reads.
-            guard let last = transactions.first, Marker(owner).isOn(last) else { return read }
+            guard let last = transactions.first, marker.isOn(last) else { return read }
             guard last["ending_balance"].integer == read.balance else { throw .silent }
         }
         return read

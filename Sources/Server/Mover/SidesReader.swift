@@ -42,6 +42,7 @@ struct SidesReader: Sendable {
         (side.details, side.obstacle) = (mirror.details, mirror.obstacle)
         side.isDeleted = read.isDeleted || read.customer == .null
         (side.balance, side.ownSum) = (read.balance, read.ownSum ?? 0)
+        side.balanceDoubt = read.balanceDoubt
         side.currency = read.customer["currency"].text.flatMap { Currency(code: $0) }
         for name in read.methods.compactMap(\.sourceID) {
             side.cards[PaymentMethodID(stem: source.aliases.stem(for: name))] = name

@@ -95,6 +95,8 @@ public struct SourceSide: Sendable {
     public var currency: Currency?
     /// The sum of the gateway's own balance transactions.
     public var ownSum: Int64 = 0
+    /// The reason why that sum is unknown. No balance moves meanwhile.
+    public var balanceDoubt: Stay?
 
     public init(foreign: String) { self.foreign = foreign }
 }

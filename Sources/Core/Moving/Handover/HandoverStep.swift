@@ -49,6 +49,7 @@ public enum HandoverStep: Sendable {
     static func balancing(_ sides: BothSides) -> Self? {
         let source = sides.source
         guard let billing = sides.customer.details?.billing, !source.isDeleted,
+            source.balanceDoubt == nil,
             let currency = source.currency ?? billing.currency,
             billing.currency ?? currency == currency
         else { return nil }
@@ -66,7 +67,7 @@ public enum HandoverStep: Sendable {
         else { return nil }
         let form: SourceWrite.Form = [
             ("amount", "\(amount)"), ("currency", currency.code.lowercased()),
-            ("description", billing.isAtSource ? "Moved back from Sunny" : "Moved to Sunny"),
+            ("description", Marker.description(isBack: billing.isAtSource)),
             (Marker.parameter, sides.marker.value),
         ]
         return .write([

@@ -76,6 +76,21 @@ public struct Marker: Sendable {
         return .object(subscription.members.map { .init($0.name, changes[$0.name] ?? $0.value) })
     }
 
+    static func description(isBack: Bool) -> String {
+        isBack ? "Moved back from Sunny" : "Moved to Sunny"
+    }
+
+    /// Whether the gateway has made a balance transaction whose name is not stored. It writes
+    /// marker and description together, so one alone shows an edit, and gives nil.
+    public func hasMade(_ transaction: JSONValue) -> Bool? {
+        guard transaction["type"] == "adjustment" else { return false }
+        let isDescribed = [true, false].map(Self.description)
+            .contains(transaction["description"].text ?? "")
+        guard !isOn(transaction) else { return isDescribed ? true : nil }
+        let isOfOtherMerchant = MerchantID(transaction["metadata"][Self.key].text ?? "") != nil
+        return isDescribed && !isOfOtherMerchant ? nil : false
+    }
+
     /// The amount that the gateway has added to a balance with these transactions.
     public func sum(of transactions: [JSONValue]) -> Int64 {
         transactions.filter(isOn).reduce(0) { $0 &+ ($1["amount"].integer ?? 0) }

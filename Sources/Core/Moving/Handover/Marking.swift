@@ -43,6 +43,7 @@ public struct Marking {
             if let reason = reason(against: one) { return Stay(reason, one.foreign) }
         }
         guard needsDebts else { return nil }
+        if let doubt = sides.source.balanceDoubt { return doubt }
         let patience = BothSides.callMilliseconds
         if let call = sides.handover.unansweredCall,
             sides.now < call.advanced(byMilliseconds: patience)

@@ -40,6 +40,7 @@ public struct Returning {
         guard let theirs = sides.source.details, pairs.count == sides.handover.promises.count else {
             return sides.source.obstacle ?? Stay(.unreadable)
         }
+        if let doubt = sides.source.balanceDoubt { return doubt }
         let billing = details.billing
         for id in billing.subscriptions where sides.here[id]?.custody == .own {
             // Stripe's side lacks one that it has ended, so only its id tells that it was imported.
@@ -91,6 +92,9 @@ public struct Returning {
         if let ended { return staying(Stay(.periodEnded, ended.there.foreign)) }
         guard pairs.count == sides.handover.promises.count else {
             return staying(Stay(.unreadable))
+        }
+        if let doubt = sides.source.balanceDoubt, sides.customer.details != nil {
+            return staying(doubt)
         }
         let writes: [SourceWrite]
         if let write = customerWrite, sides.sent[write] != .accepted {

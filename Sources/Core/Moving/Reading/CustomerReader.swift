@@ -17,6 +17,8 @@ public struct SourceCustomer: Sendable {
     public var ownSum: Int64?
     /// The `Marker.name` of each of those.
     public var ownTransactions: [String] = []
+    /// Names a transaction that may be the gateway's. `ownSum` is then nil.
+    public var balanceDoubt: Stay?
 
     public init(_ foreign: String, _ customer: JSONValue) {
         (self.foreign, self.customer) = (foreign, customer)
