@@ -106,7 +106,10 @@ package actor InvoicingService: BillingRole {
             return one.id == invoice.subscription && one.status.ended != nil
         }
         // The end makes it an orphan, which the engine stops before any other step of it.
-        return hasEnded ? .behind : .ahead
+        // Release 0.4.0 does so only in the invoice's timer, and would charge the payer otherwise.
+        let hasTimer = invoice.testClock == nil && BillingEngine.nextStep(of: stored) != nil
+        let isNoticed = hasTimer || shard.host.clusterVersion.supports(.adoptionFacts)
+        return hasEnded && isNoticed ? .behind : .ahead
     }
 
     private func hasBilling(_ id: CustomerID, of owner: MerchantMode) async -> Bool {

@@ -7,8 +7,9 @@ import Primitives
 package enum BodyChecksum {
     /// Card numbers have more.
     private static let digitCountMax = 11
-    /// "cvc", in the name of a verification code.
-    private static let codeName: UInt32 = 0x63_7663
+    /// The names of a verification code, in ASCII.
+    private static let cvc: UInt32 = 0x63_7663
+    private static let cvv: UInt32 = 0x63_7676
 
     static func of(_ request: APIRequest) -> UInt16 { request.body.read { of($0) } }
 
@@ -29,9 +30,9 @@ package enum BodyChecksum {
     private static func mayBeOfCard(_ field: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {
         let name = field.prefix { $0 != UInt8(ascii: "=") }
         var lastThree: UInt32 = 0
-        for byte in name {
-            lastThree = (lastThree << 8 | UInt32(byte)) & 0xFF_FFFF
-            if lastThree == codeName { return true }
+        for byte in field {
+            lastThree = (lastThree << 8 | UInt32(byte | 0x20)) & 0xFF_FFFF
+            if lastThree == cvc || lastThree == cvv { return true }
         }
         return name.count(where: mayBeDigit) > digitCountMax
             || field.dropFirst(name.count).count(where: mayBeDigit) > digitCountMax
