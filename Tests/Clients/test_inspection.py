@@ -81,6 +81,13 @@ def test_attacks_are_refused_or_stay_text(node: GuardedNode, kind: int) -> None:
     assert refusals >= 4
 
 
+def test_a_match_in_a_small_request_is_decided_at_any_speed(node: GuardedNode) -> None:
+    before = node.inspections("unfinished")
+    for _ in range(5):
+        assert send_inspected(node, with_notes(*["a; b"] * 7, SCRIPT))[0] == 403
+    assert node.inspections("unfinished") == before
+
+
 def test_a_refusal_names_its_rule_and_no_log_has_the_text(node: GuardedNode) -> None:
     _, refusal, _ = send_inspected(node, with_notes("canary' or '1'='1"))
     explained = str(must("firewall", "explain", refusal, *node.asked))

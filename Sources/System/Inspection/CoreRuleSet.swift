@@ -96,9 +96,9 @@ public final class CoreRuleSet: RequestInspector {
         _ request: InspectedRequest, _ engine: RuleEngine, until deadline: Duration
     ) -> InspectionVerdict {
         var pending = Array(RequestSlice.all(of: request).reversed())
-        var callCount = 0
+        var (callCount, assuredCount) = (0, callCountMin)
         while let slice = pending.popLast() {
-            if callCount >= callCountMin, threadTime > deadline { return .unfinished }
+            if callCount >= assuredCount, threadTime > deadline { return .unfinished }
             callCount += 1
             if let rule = engine.match(slice) {
                 guard slice.fields.count > 1 else {
@@ -107,6 +107,10 @@ public final class CoreRuleSet: RequestInspector {
                 }
                 // The second sign that a rule needs may have been another field's.
                 pending += slice.singles.reversed()
+                // The first match is decided in any case, or a slow machine would let it pass.
+                if callCount <= callCountMin, assuredCount == callCountMin {
+                    assuredCount += slice.fields.count
+                }
             }
         }
         return .clean
