@@ -224,6 +224,8 @@ public actor ProcessorHost: LoopActor, ControlledHost {
             let count = instance.acts.count { $0.act.verb == verb }
             if count > 0 { lines.append("acts \(verb) \(count)") }
         }
+        // The courier gets the notices of an act only after its commit.
+        if isCommitting { lines.append("notices may follow an open commit") }
         return lines + [
             "notices waiting \(courier.waitingCount)", "connections \(calls.connectionCount)",
         ]

@@ -51,6 +51,7 @@ COLLECTIONS = {
 # Requests, keys, secrets, and the rows of an object's own list have no address at Stripe either.
 WITHOUT_ADDRESS = {"bps", "cbtxn", "di", "il", "li", "op", "pexi", "pk", "prjve", "req", "whsec"}
 ID = re.compile(r"([a-z]+)_(?:test_)?[0-9A-Za-z]{14,}")
+WORDS = re.compile(r"[a-z_]+")
 
 
 class ShownIds:
@@ -69,7 +70,7 @@ class ShownIds:
         if isinstance(value, list):
             for item in value:
                 self.note(item)
-        elif isinstance(value, str) and ID.fullmatch(value) and not value.islower():
+        elif isinstance(value, str) and ID.fullmatch(value) and not WORDS.fullmatch(value):
             self.waiting.add(value)
 
     def retrieve_all(self, demo: Demo, key: str) -> set[str]:
