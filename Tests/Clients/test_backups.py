@@ -141,7 +141,7 @@ def test_an_unmounted_volume_is_an_error_and_costs_no_entry(site: Site) -> None:
         cluster.kill("eu-1")
         cluster.start()
     assert "has vanished" in refused(69, "backup", "list", "--config", *cluster.files)
-    assert "backup destination unavailable" in cluster.log("eu-1")
+    eventually(lambda: "backup destination unavailable" in cluster.log("eu-1"))
     assert not list(site.backups.iterdir())
 
     volume.rename(site.backups)

@@ -123,7 +123,8 @@ def scene(module_path: Path) -> Iterator[Scene]:
         # Without its key the link does not even dial; an import brings it up.
         scene.launch()
         scene.await_link("down", "mac_unavailable")
-        assert "the HSM has no MAC key first" in scene.log and scene.guarded.dial_count == 0
+        eventually(lambda: "the HSM has no MAC key first" in scene.log)
+        assert scene.guarded.dial_count == 0
         assert scene.keys("show").returncode == 1
         done = scene.import_key(KEY)
         assert done.returncode == 0, done.stderr
@@ -165,7 +166,7 @@ def test_an_approval_with_a_wrong_mac_or_none_is_reversed(scene: Scene) -> None:
     assert sorted(payment.amount for payment in payments) == sorted(amounts)
     assert all(payment.amount_received == 0 for payment in payments)
     assert scene.metric("sunny_link_wrong_macs_total") == before + 2
-    assert "wrong_mac" in scene.log and "sunny links mac-key show" in scene.log
+    eventually(lambda: "wrong_mac" in scene.log and "sunny links mac-key show" in scene.log)
     scene.await_link("up")
 
 
@@ -215,7 +216,7 @@ def test_a_trouble_of_tls_is_named_and_no_message_is_written(scene: Scene, troub
         assert len(scene.guarded.received) == count
     finally:
         scene.guarded.context = scene.genuine
-    assert any(trouble in line and "remedy" in line for line in scene.log.splitlines())
+    eventually(lambda: any(trouble in it and "remedy" in it for it in scene.log.splitlines()))
     scene.await_link("up")
 
 
@@ -247,7 +248,7 @@ def test_the_hosts_own_requests_are_answered(scene: Scene) -> None:
     eventually(lambda: len(scene.guarded.clients) > count, what="a session after the sign-off")
     answers = [(answer["70"], answer["39"]) for answer in received[start:] if "39" in answer]
     assert answers == [("301", "00"), ("201", "00"), ("161", "40"), ("999", "40"), ("002", "00")]
-    assert "acquirer cut over" in scene.log and "key change declined" in scene.log
+    eventually(lambda: "acquirer cut over" in scene.log and "key change declined" in scene.log)
     scene.await_link("up")
 
 

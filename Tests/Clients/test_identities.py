@@ -134,7 +134,7 @@ def test_a_pool_that_runs_out_takes_captures_and_no_new_payment(cluster):
         shop.pay(1299)
     assert not cluster.journal.movements(1299)
     assert 'sunny_terminals_used_percent{link="acquirer"} 100' in cluster.read("/metrics")
-    assert "terminals have no STAN left" in cluster.log(cluster.names[0])
+    eventually(lambda: "terminals have no STAN left" in cluster.log(cluster.names[0]))
     shop.v1.payment_intents.cancel(holds.pop().id)
     for hold in holds:
         shop.v1.payment_intents.capture(hold.id)

@@ -277,7 +277,9 @@ def test_each_bad_notification_has_its_status_metric_and_line(shop: ProcessorDem
         for _ in range(3):
             assert notify(node, **sent) == (status, outcome)
         assert shop.metric(name, outcome=outcome) >= count + 3
-    log = (shop.folder / "logs" / f"{node['id']}.log").read_text()
+    file = shop.folder / "logs" / f"{node['id']}.log"
+    eventually(lambda: "reason=stale" in file.read_text())
+    log = file.read_text()
     lines = [line for line in log.splitlines() if "notification refused" in line]
     assert sum("reason=stale" in line for line in lines) == 1
     assert "Canary" not in log + shop.page("/metrics")[2]

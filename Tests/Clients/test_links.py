@@ -41,17 +41,22 @@ def regions(demo: Demo, place: int = 0) -> dict[str, dict[str, Any]]:
     return {region["region"]: region for region in json.loads(done.stdout)["regions"]}
 
 
+def owned_regions(demo: Demo, place: int = 0) -> dict[str, dict[str, Any]]:
+    """The same once every owner tells of its links: a region has none while it changes hands."""
+
+    def when_told() -> dict[str, dict[str, Any]]:
+        found = regions(demo, place)
+        assert all("owner" in region and "links" in region for region in found.values()), found
+        return found
+
+    return eventually(when_told, within=30)
+
+
 def links(demo: Demo) -> dict[tuple[str, str], dict[str, Any]]:
-    """Each region's links, once every owner tells of them."""
-
-    def are_told() -> bool:
-        found = regions(demo)
-        return bool(found) and all("links" in region for region in found.values())
-
-    eventually(are_told, within=30)
+    """Each region's links."""
     return {
         (name, link["name"]): link
-        for name, region in regions(demo).items()
+        for name, region in owned_regions(demo).items()
         for link in region["links"]
     }
 
@@ -81,16 +86,19 @@ def test_each_region_has_one_owner_and_one_session_to_each_acquirer(cluster: Clu
 
     eventually(are_all_up, within=30)
     for place in range(3):
-        found = regions(cluster, place)
+        found = owned_regions(cluster, place)
         assert sorted(found) == REGIONS
         assert {region["owner"] for region in found.values()} <= set(cluster.names)
     for link in links(cluster).values():
         assert (link["mode"], link["breaker"], link["standing"]) == ("test", "closed", "open")
-    table = run("links", "list", "--admin", admin(cluster)).stdout.splitlines()
-    assert table[0].split() == [
+
+    def table() -> list[str]:
+        return run("links", "list", "--admin", admin(cluster)).stdout.splitlines()
+
+    assert table()[0].split() == [
         *("REGION", "LINK", "MODE", "OWNER", "SESSION", "IN", "FLIGHT", "BREAKER", "STANDING")
     ]
-    assert len(table) == 7
+    eventually(lambda: len(table()) == 7)
 
 
 def test_payments_leave_a_drained_link_and_what_it_took_still_goes_there(
@@ -206,7 +214,7 @@ def test_a_payment_whose_leader_is_killed_is_retried_with_its_code(cluster: Clus
 
 @pytest.mark.long
 def test_an_owner_that_is_killed_under_load_costs_no_money_and_no_error(cluster: Cluster) -> None:
-    victim = regions(cluster)["us"]["owner"]
+    victim = owned_regions(cluster)["us"]["owner"]
     rest = [name for name in cluster.names if name != victim]
 
     def strike() -> None:
@@ -227,7 +235,7 @@ def test_an_owner_that_is_killed_under_load_costs_no_money_and_no_error(cluster:
 
 
 def test_an_owner_that_stands_still_does_not_keep_its_links(cluster: Cluster) -> None:
-    victim = regions(cluster)["eu"]["owner"]
+    victim = owned_regions(cluster)["eu"]["owner"]
     rest = [name for name in cluster.names if name != victim]
     place = cluster.names.index(rest[0])
     cluster.signal(victim, signal.SIGSTOP)

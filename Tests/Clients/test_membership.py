@@ -122,7 +122,7 @@ def test_whoever_is_there_admits_nodes_when_the_first_one_is_dead(tmp_path: Path
         cluster.kill("n-1")
         cluster.join("n-4@eu")
         cluster.await_all_ready()
-        assert "joined" in cluster.log("n-4")
+        eventually(lambda: "joined" in cluster.log("n-4"))
         # The first one has lost its disk, and finds those that came after it.
         shutil.rmtree(cluster.shop / "n-1" / "data")
         cluster.start_node("n-1")
@@ -148,7 +148,7 @@ def test_a_lost_disk_comes_back_as_a_new_member(three: MadeCluster) -> None:
     after = ids(three, "eu-1")
     assert after["us-1"] > max(before.values())
     assert {name: after[name] for name in ("eu-1", "ap-1")} == {"eu-1": 1, "ap-1": 3}
-    assert "joined" in three.log("us-1")
+    eventually(lambda: "joined" in three.log("us-1"))
     # It has everything, and its vote counts: without another node it is half of the majority.
     three.kill("eu-1")
     [_, us] = [client for client in three.clients()][-2:]

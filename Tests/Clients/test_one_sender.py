@@ -39,7 +39,7 @@ def test_old_work_waits_after_a_start_until_an_operator_overrides(site: Site) ->
     assert cluster.v1.refunds.create({"payment_intent": cluster.pay(2000).id}).status == "succeeded"
     assert (refunded(site, 1000), waits(cluster)) == (0, True)
     assert "lacks the log" in refused(0, "cluster", "status", *cluster.asked)
-    assert "old work waits for the archive" in cluster.log("eu-1")
+    eventually(lambda: "old work waits for the archive" in cluster.log("eu-1"))
     assert not list(site.backups.glob("sunny/*/heads/*"))
 
     must("backup", "resume", *cluster.asked)

@@ -286,11 +286,18 @@ def test_an_account_that_changes_its_payee_settles_each_payment_once(
         merchant = cluster.v1.accounts.retrieve_current().id
         own = ["--merchant", merchant, "--file", site.folder / "stripe.env"]
         must("links", "credentials", "set", "stripe", *own, *cluster.asked)
-        cluster.pay(5000)
+
+        def sell(amount: int) -> None:
+            """A sale is answered before its capture, and a batch has only what is captured."""
+            cluster.pay(amount)
+            eventually(lambda: "capture" in [line.kind for line in processor.lines(amount)])
+
+        sell(5000)
         [file], [link] = cluster.files, cluster.sections["links"]
         cluster.kill(*cluster.names)
         cluster.configure(file, links=[link | {"paid_to": "merchant"}])
-        cluster.start().pay(7000)
+        cluster.start()
+        sell(7000)
         processor.control("settle")
 
         def settled() -> dict[str, int]:
@@ -300,7 +307,7 @@ def test_an_account_that_changes_its_payee_settles_each_payment_once(
         eventually(lambda: settled() == {"stripe": 5000, f"stripe/{merchant}": 7000})
         processor.control("dispute")
         eventually(lambda: cluster.v1.disputes.list().data)
-        cluster.pay(20_000)
+        sell(20_000)
         processor.control("settle")
         listing = partial(must, "settlement", "list", *cluster.asked)
         eventually(lambda: [it["read_through"] for it in listing()["accounts"]] == [2, 2])

@@ -57,6 +57,7 @@ def test_a_refusal_is_named_and_asks_for_no_retry(shop: ProcessorDemo) -> None:
     reason = f"parameter_unknown ({PARAMETER}"
     assert reason in shop.client.v1.charges.retrieve(error.charge).outcome.seller_message
     assert reason in shop.tell("payments", "explain", error.payment_intent.id)
+    eventually(lambda: "parameter_unknown" in node_log(shop))
     [line] = [it for it in node_log(shop).splitlines() if "parameter_unknown" in it]
     assert "processor refused a call" in line and PARAMETER in line
     assert ACCOUNTS["stripe"]["api_key"] not in node_log(shop)

@@ -82,6 +82,11 @@ def newest_version() -> int:
     return int(must("version")["cluster_versions"].split()[-1])
 
 
+def await_newest_version(demo: Demo) -> None:
+    newest = newest_version()
+    eventually(lambda: demo.metric("sunny_cluster_version") == newest, what="the newest version")
+
+
 def assert_answers(demo: Demo, answers: dict[str, Any]) -> None:
     changes = {}
     for path, then in answers.items():
@@ -94,8 +99,7 @@ def assert_goes_on(demo: Demo) -> None:
     sale = {"amount": next_amount(), "currency": "usd", "payment_method": "pm_card_visa"}
     assert demo.client.v1.payment_intents.create({**sale, "confirm": True}).status == "succeeded"
     demo.assert_reconciled()
-    newest = newest_version()
-    eventually(lambda: demo.metric("sunny_cluster_version") == newest, what="the newest version")
+    await_newest_version(demo)
 
 
 def hold_of(answers: dict[str, Any]) -> dict[str, Any]:
@@ -165,6 +169,9 @@ def test_the_backups_of_the_last_release_are_restored(tmp_path: Path) -> None:
             try:
                 status = ("cluster", "status", "--config", copy, "-o", "json")
                 eventually(lambda: "restored, and closed" in run(*status).stdout, within=60)
+                # It says so from its start: before its shards serve, and while its version rises.
+                await_newest_version(demo)
+                eventually(lambda: demo.page("/readyz")[2].startswith("not ready\nrestored, and"))
                 must("reconcile", "--adopt", "--original-is-off", "--dir", demo.folder)
                 demo.await_ready()
                 # A restored cluster begins a new copy from Stripe, with new findings.

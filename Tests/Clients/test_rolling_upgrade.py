@@ -204,6 +204,8 @@ def test_an_upgrade_that_makes_requests_fail_goes_back(demo, tmp_path):
 
 @pytest.mark.long
 def test_an_upgrade_after_which_payments_are_declined_goes_back(demo, tmp_path):
+    # The p99 is judged first. This floor keeps a pause of a busy machine from being the reason.
+    demo.control("delay all 10")
     steps, is_over = tmp_path / "steps", threading.Event()
 
     def pay():

@@ -135,8 +135,11 @@ def test_an_acquirer_that_declines_loses_its_traffic_and_gets_it_back(learning: 
     eventually(lambda: at_first(20) >= 15, within=90, what="the traffic is back")
     print(f"lost within {lost:.1f} s, back within {time.monotonic() - begun:.1f} s")
     assert f"{FIRST} recovered" in tell(learning, "routing", "status")
-    logs = "".join(log.read_text() for log in (learning.folder / "logs").iterdir())
-    assert "acquirer degraded" in logs and "acquirer recovered" in logs
+
+    def logs() -> str:
+        return "".join(log.read_text() for log in (learning.folder / "logs").iterdir())
+
+    eventually(lambda: "acquirer degraded" in logs() and "acquirer recovered" in logs())
 
 
 @pytest.mark.long

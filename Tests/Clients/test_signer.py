@@ -70,7 +70,7 @@ def test_openssl_renews_a_certificate(office: Office, tmp_path: Path) -> None:
     again = send(office.signer.address, renewed, frame(REQUEST, new_request(tmp_path)))
     assert again.certificate
     assert office.signer.metric("sunny_signer_certificates_total", node="eu-1") == 2
-    assert office.signer.log.count("issued") == 2
+    eventually(lambda: office.signer.log.count("issued") == 2)
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_what_is_no_request_is_refused_by_name(office: Office, tmp_path: Path) -
     ]:
         assert office.ask(sent).refusal == reason, f"{len(sent)} bytes"
     # All are counted, and what comes within ten seconds is one line of the log.
-    assert 1 <= office.signer.log.count(" certificate request rejected ") < 7
+    assert eventually(lambda: office.signer.log.count(" certificate request rejected ")) < 7
     assert office.signer.metric("sunny_signer_refusals_total") == 7
     # It is still good: sending it to the signer by mistake does no harm.
     assert office.ask(request).certificate

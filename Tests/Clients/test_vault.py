@@ -237,7 +237,7 @@ def test_cards_fail_closed_and_the_rest_goes_on(
     mend = break_hsm(gateway.vault, fault)
     try:
         eventually(lambda: reason in read_page(gateway.admin + "/readyz")[2])
-        assert reason in gateway.log.split("vault unavailable")[-1]
+        eventually(lambda: reason in gateway.log.split("vault unavailable")[-1])
         assert "sunny_vault_up 0" in read_page(gateway.admin + "/metrics")[2]
         assert run("vault", "status", *gateway.asked).returncode == 1
         stored = {"payment_method": method, "confirm": "true"}

@@ -44,7 +44,7 @@ def test_production_survives_a_rotation_a_crash_and_a_lost_hsm_under_load(
     client = cluster.client_at(add_https(cluster, "eu-1"), retries=2)
     try:
         cluster.start()
-        assert "key-encryption key exported" in cluster.log("eu-1")
+        eventually(lambda: "key-encryption key exported" in cluster.log("eu-1"))
         method = client.v1.payment_methods.create(CARD)
         assert run("vault", "rotate", *cluster.asked("eu-1")[:2]).returncode == 78
         # A node without leaderships, whose end loses no answer of the acquirer.

@@ -138,7 +138,7 @@ def test_a_refused_key_is_named_and_only_the_links_own_opens_its_breaker(
                 pay(demo.client)
         assert "up (key_refused)" in demo.tell("links", "list")
         assert demo.metric("sunny_link_troubles_total", trouble="key_refused") >= 10
-        assert "processor account failing" in node_log(demo)
+        eventually(lambda: "processor account failing" in node_log(demo))
         assert ACCOUNTS["stripe"]["api_key"] not in node_log(demo)
         is_open = demo.metric("sunny_breaker_transitions_total", to="open") > 0
         assert is_open == (account == "stripe")
