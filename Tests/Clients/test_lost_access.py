@@ -1,5 +1,6 @@
 """A node that loses a route or a mount hands its duty to a node that has it."""
 
+import re
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -50,6 +51,8 @@ def test_shards_go_to_the_only_node_with_the_archive(site: Site) -> None:
     for file, point in zip(cluster.files, points, strict=True):
         cluster.configure(file, backup=cluster.sections["backup"] | {"destination": str(point)})
     cluster.start()
+    # A node without a shard would not notice its loss, and balancing would give it one later.
+    eventually(lambda: leaders(cluster) == set(cluster.names), within=60)
     eventually(cluster.back_up, within=60)
     for point in points[1:]:
         unmount(point)
@@ -146,6 +149,8 @@ def test_a_debit_is_not_written_to_an_unmounted_folder(site: Site) -> None:
     debits |= {"creditor": {"id": "DE98ZZZ09999999999"}, "folder": str(point)}
     cluster.configure(cluster.files[0], links=[*cluster.sections["links"], debits])
     cluster.start()
+    # The acquirer's link alone makes the node ready.
+    eventually(lambda: re.search(r'sunny_link_up\{link="debits".*\} 1', cluster.read("/metrics")))
     payer = {"name": "Ada", "email": "ada@example.org"}
     method = {"type": "sepa_debit", "sepa_debit": {"iban": IBAN}, "billing_details": payer}
     sale = {"amount": 900, "currency": "eur", "confirm": True, "payment_method_data": method}

@@ -39,10 +39,22 @@ def test_a_subscription_ends_with_more_invoices_than_an_entry_holds(
     draft = {"customer": customer, "subscription": subscription, "auto_advance": True}
     for _ in range(60):
         api.invoices.create({**draft, "metadata": largest_metadata()})
+
+    def schedule_end() -> bool:
+        """False if a stall has held the request until its `cancel_at` was past."""
+        end = int(time.time()) + 3
+        try:
+            api.subscriptions.update(subscription, {"cancel_at": end})
+        except stripe.InvalidRequestError as error:
+            if error.param == "cancel_at" and time.time() >= end:
+                return False
+            raise
+        return True
+
     if ending == "request":
         api.subscriptions.cancel(subscription)
     else:
-        api.subscriptions.update(subscription, {"cancel_at": int(time.time()) + 3})
+        eventually(schedule_end)
     eventually(lambda: api.subscriptions.retrieve(subscription).status == "canceled", within=90)
 
     def advances() -> list[bool]:

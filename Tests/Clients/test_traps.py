@@ -6,6 +6,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any
 
@@ -55,6 +56,15 @@ class Shops(MadeCluster):
     def held(self, at: str = "a") -> list[tuple[str, str]]:
         return [(row["state"], row["name"]) for row in self.ask("work", "list", at=at)["work"]]
 
+    def await_held(self, *rows: tuple[str, str]) -> None:
+        """A command waits only two seconds for the peers, and a trap does not wait."""
+
+        def is_everywhere() -> bool:
+            assert [self.held(node) for node in self.names] == [list(rows)] * 3
+            return True
+
+        eventually(is_everywhere)
+
     def breaks(self) -> list[str]:
         return [found["detail"] for found in self.ask("settlement", "breaks")]
 
@@ -86,7 +96,9 @@ class Shops(MadeCluster):
         return [file.read_text() for file in self.shop.glob("*/data/traps/*.txt")]
 
     def leader_of_victim(self) -> str:
-        return self.page("a")["shards"][self.shard_of(self.victim)]["leader"]
+        """The shard has none for a moment while it changes hands."""
+        shard = self.shard_of(self.victim)
+        return eventually(lambda: self.page("a")["shards"][shard].get("leader"), START_SECONDS)
 
     def shard_of(self, merchant: str) -> int:
         return int(merchant[5:8], 32) * 4 // 32768
@@ -98,9 +110,16 @@ class Shops(MadeCluster):
             "customer": self.send("customers", {"name": "Ada Lovelace"}).json["id"],
             "items[0][price]": self.send("prices", {**price, "product_data[name]": "A"}).json["id"],
             "trial_period_days": 7,
-            "cancel_at": int(time.time()) + 5,
         }
-        made = self.send("subscriptions", form).json
+
+        def create_in_time() -> Any:
+            """An election may hold the request until its `cancel_at` is past."""
+            end = int(time.time()) + 5
+            answer = self.send("subscriptions", form | {"cancel_at": end})
+            assert answer.status != 400 or time.time() < end, answer.body
+            return answer.json
+
+        made = eventually(create_in_time, within=START_SECONDS)
         eventually(lambda: time.time() > made["cancel_at"])
         return made["id"]
 
@@ -133,15 +152,18 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, programs: Path) -> None:
+    pause = ("paused", f"timers of {shops.victim}")
     shops.ask("work", "pause", "--merchant", shops.victim)
+    shops.await_held(pause)
     subscription = shops.subscribe()
     program = planted(programs, BILLING)
     shops.install(program)
-    assert shops.held("c") == [("paused", f"timers of {shops.victim}")]
+    assert shops.held("c") == [pause]
     shops.install(program, "--pause-timers")
     shops.ask("work", "resume", "--merchant", shops.victim)
     assert shops.send(f"subscriptions/{subscription}").json["status"] == "trialing"
     shops.ask("work", "pause", "--merchant", shops.victim)
+    shops.await_held(pause)
     shops.install(program)
     assert shops.reports() == []
 
@@ -151,7 +173,7 @@ def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, progr
         places = ["--admin", shops.node_called("a")["admin"], "--operator", shops.reader()]
         run("work", "resume", "--merchant", shops.victim, *places)
         shops.await_recovery(deaths)
-        assert [shops.held(node) for node in shops.names] == [[("trapped", name)]] * 3
+        shops.await_held(("trapped", name))
         [detail] = eventually(shops.breaks)
         assert subscription in detail
     [report] = shops.reports()
@@ -162,7 +184,7 @@ def test_a_timer_that_traps_is_set_aside_until_it_is_retried(shops: Shops, progr
     shops.ask("work", "retry", shops.ask("work", "list")["work"][0]["id"])
     eventually(lambda: shops.send(f"subscriptions/{subscription}").json["status"] == "canceled")
     eventually(lambda: shops.breaks() == [])
-    assert shops.held("b") == []
+    shops.await_held()
 
 
 def test_a_request_that_traps_ends_one_leader_and_a_kill_blames_none(
@@ -184,7 +206,7 @@ def test_a_request_that_traps_ends_one_leader_and_a_kill_blames_none(
 
         # Leaders may still move, so that the node that is asked traps itself.
         with suppress(OSError):
-            follower = next(node for node in shops.names if node != shops.leader_of_victim())
+            follower = min(set(shops.names) - {shops.leader_of_victim()})
             assert shops.send("invoiceitems", item, follower, "first").status == 503
         shops.await_recovery(deaths)
         assert statuses("first") == statuses("second") == {503}
@@ -193,6 +215,7 @@ def test_a_request_that_traps_ends_one_leader_and_a_kill_blames_none(
 
     shops.install(binary())
     shops.ask("work", "retry", "all")
+    shops.await_held()
     assert statuses("first") == {200}
     assert len(shops.send("invoiceitems").json["data"]) == 1
 
@@ -203,11 +226,20 @@ def test_a_payment_and_a_job_on_another_thread_are_set_aside(shops: Shops, progr
     refund, search = {"payment_intent": payment}, "payment_intents/search?query=amount:700"
     shops.install(planted(programs, REFUND, INDEX))
     with supervised(shops) as deaths:
-        for count, (path, form) in enumerate([("refunds", refund), (search, None)], 1):
-            shops.await_all_ready()
-            with suppress(OSError):
-                shops.send(path, form, shops.leader_of_victim(), "first" if form else "")
-            shops.await_recovery(deaths, count)
+        shops.await_all_ready()
+        with suppress(OSError, HTTPException):
+            shops.send("refunds", refund, shops.leader_of_victim(), "first")
+        shops.await_recovery(deaths)
+        shops.await_all_ready()
+
+        def search_traps() -> bool:
+            """A leader that is still taking over answers without beginning an index."""
+            with suppress(OSError, HTTPException):
+                shops.send(search, at=shops.leader_of_victim())
+            return len(deaths) >= 2
+
+        eventually(search_traps, within=START_SECONDS)
+        shops.await_recovery(deaths, 2)
         assert [name for _, name in shops.held()] == [
             f"search index of shard {shops.shard_of(shops.victim)}",
             f"payment of {shops.victim} (test): {payment}",
@@ -226,6 +258,8 @@ def test_a_payment_and_a_job_on_another_thread_are_set_aside(shops: Shops, progr
 def test_an_entry_that_traps_closes_its_shard_and_is_not_skipped(
     shops: Shops, programs: Path
 ) -> None:
+    # The file's merchant becomes a record some seconds after the start, which would trap too.
+    eventually(lambda: shops.clients()[0].v1.accounts.retrieve_current().created, START_SECONDS)
     shops.install(planted(programs, EVOLVE))
     shops.await_all_ready()
     with supervised(shops) as deaths, ThreadPoolExecutor() as pool:
@@ -268,6 +302,9 @@ def test_an_approval_that_was_held_is_reversed_in_a_later_term(
         late: list[Message] = []
         gateway.host.twist("0200", lambda _, answer: late.append(answer))
         gateway.decline(amount=700)
+        # An open reversal would trap the next start, ahead of the approval.
+        eventually(lambda: "0420" in [it["t"] for it in gateway.host.of_amount(700)])
+        eventually(lambda: "\nsunny_reversals_open 0\n" in read_page(gateway.admin + "/metrics")[2])
         gateway.restart(planted(programs, DECIDE))
         gateway.host.send(encode(late[0]))
         gateway.process.wait(START_SECONDS)

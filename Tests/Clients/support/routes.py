@@ -102,7 +102,8 @@ def outage(site: Site, how: str) -> float:
                 if has_succeeded.wait(0.5):
                     break
         assert successes, cluster.log(owner)
-        assert "link acquirer" in cluster.log(owner)
+        # Another thread writes the log.
+        eventually(lambda: "link acquirer" in cluster.log(owner))
         must("reconcile", *cluster.asked, "--journal", f"acquirer={site.folder}/acquirer.sqlite")
         return successes[0] - lost_at
     finally:
