@@ -167,7 +167,7 @@ def test_without_rules_payers_go_on(site: Site) -> None:
     node = GuardedNode(site, core_rule_set=str(site.folder)).open_shop()
     assert [node.send(with_notes(SCRIPT))[0] for _ in range(2)] == [200, 200]
     assert node.inspections("unavailable") == 2
-    assert node.log("eu-1").count("Core Rule Set not loaded") == 1
+    assert eventually(lambda: node.log("eu-1").count("Core Rule Set not loaded")) == 1
     assert "has no rules" in str(must("firewall", "status", *node.asked))
 
 
@@ -192,7 +192,7 @@ def test_the_bans_of_crowdsec_hold_for_strangers(site: Site) -> None:
 
         crowd.tell("bouncers", "delete", "sunny")
         eventually(lambda: node.metric("sunny_crowdsec_up") == 0)
-        assert "decisions not read" in node.log("eu-1")
+        eventually(lambda: "decisions not read" in node.log("eu-1"))
         assert is_refused(node, "2001:db8:7::1")
     finally:
         crowd.stop()

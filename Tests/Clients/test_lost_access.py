@@ -7,6 +7,7 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+from support.demo import run
 from support.guarded_host import DIALECT, Authority, GuardedHost, context_of
 from support.routes import LOSSES, ZONES, link_owner, outage
 from support.site import Site, SiteCluster, must
@@ -181,7 +182,7 @@ def test_a_new_leader_does_not_write_the_order_that_the_old_one_has_begun(site: 
     merchant = cluster.sections["merchants"][0]["id"]
     account = ["--account", IBAN, "--holder", "Shop", "--currency", "eur"]
     must("payouts", merchant, "--schedule", "manual", *account, *cluster.asked)
-    cluster.pay(10_000, "bypassPending", currency="eur")
+    cluster.pay(100_000, "bypassPending", currency="eur")
 
     def order() -> str:
         payout = cluster.v1.payouts.create({"amount": 1000, "currency": "eur"}).id
@@ -206,3 +207,14 @@ def test_a_new_leader_does_not_write_the_order_that_the_old_one_has_begun(site: 
     [written] = eventually(lambda: list(bank.glob("out/[!.]*.xml")))
     assert written.stem == later
     assert cluster.v1.payouts.retrieve(begun).status == "in_transit"
+
+    # An orderly transfer leaves no order begun.
+    many = {cluster.v1.payouts.create({"amount": 100, "currency": "eur"}).id for _ in range(100)}
+    slot, shards = int(merchant[5:8], 32), cluster.page("eu-1")["shards"]
+    shard = next(it["shard"] for it in shards if slot <= int(it["slots"].split("-")[1]))
+    target = min(points.keys() - {leader_of(merchant, cluster)})
+    must("clock", "advance", "5d", "--wait", 0, *cluster.asked)
+    eventually(lambda: len(list(bank.glob("out/[!.]*.xml"))) > 1, within=60)
+    # It is refused while balancing transfers the shard.
+    run("cluster", "transfer", shard, "--to", target, *cluster.asked)
+    eventually(lambda: many <= {file.stem for file in bank.glob("out/*.xml")}, within=60)

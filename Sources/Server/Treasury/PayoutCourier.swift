@@ -68,6 +68,11 @@ struct PayoutCourier {
         } catch {
             return await hold("\(error); sunny payouts --account cancels it")
         }
+        // A transfer of the leadership waits for this order, or this order for its outcome.
+        while shard.host.isMovingNow { await shard.loop.sleep(for: .milliseconds(25)) }
+        guard !shard.hasEnded else { return }
+        treasury.onLoop { $0.hasBegunOrder = true }
+        defer { treasury.onLoop { $0.hasBegunOrder = false } }
         let (path, record) = (bank.folder.record(of: due), payout.order.bytes)
         guard
             let isFirst = await treasury.inFolder(

@@ -37,6 +37,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
     var waitingDays: [String: (day: CivilDay, since: MonotonicInstant)] = [:]
     /// The orders of payouts that are unknown.
     var ordered = Retries<PayoutID>(pauseMax: .seconds(12 * 3600))
+    var hasBegunOrder = false
+    package nonisolated var isOrdering: Bool { onLoop { $0.hasBegunOrder } }
     /// The live balances that the daily payouts find without a bank account, by their lists.
     var unpayable = Retries<String>(pauseMax: .zero)
     /// Evidence that is not sent yet, over any link.

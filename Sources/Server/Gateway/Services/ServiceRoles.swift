@@ -7,6 +7,9 @@ package import Primitives
 
 /// The service that changes available balances.
 package protocol TreasuryRole: ShardService {
+    /// Whether a payout's order is begun and not written, which no other leader would finish.
+    /// Loop only.
+    nonisolated var isOrdering: Bool { get }
     /// Keeps the files of an answer for the payment's disputes; false when that was not committed.
     func keepFiles(of answer: DisputeAnswer, for id: PaymentID, of owner: MerchantMode) async
         -> Result<Bool, Refusal>

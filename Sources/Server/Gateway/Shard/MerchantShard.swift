@@ -199,7 +199,8 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
     package nonisolated func shardIsMoving(_ group: GroupID) -> Bool {
         onLoop { shard in
             shard.isMoving = true
-            return shard.performingCount > 0
+            let treasury = shard.serving.server?.onLoop { $0.treasury }
+            return shard.performingCount > 0 || treasury?.isOrdering == true
                 || shard.serving.server?.deferrals.onLoop { $0.isSending } == true
         }
     }
