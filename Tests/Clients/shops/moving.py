@@ -43,7 +43,26 @@ def test_djstripe_goes_on_for_three_months_and_each_period_is_billed_once(tmp_pa
             assert {it["type"]: it["changed"] for it in report}["subscription"] == len(moving)
             leaving, *renewing = moving
             shop("cancel", leaving)
-            advance(demo, 93)
+            event_counts = [0]
+
+            def is_busy() -> bool:
+                found = shop("subscriptions")
+                for trace in found["failed"]:
+                    pytest.fail(trace)
+                event_counts.append(found["event_count"])
+                return event_counts[-1] > event_counts[-2]
+
+            def is_delivered() -> bool:
+                if demo.metric("sunny_webhook_backlog") == 0:
+                    return True
+                if not is_busy():
+                    operate(demo, "clock", "advance", "10m")
+                return False
+
+            # An event is given up after three days of this clock, however slow the shop is.
+            for _ in range(93):
+                advance(demo, 1)
+                eventually(is_delivered, within=600)
 
             def periods(name: str) -> list[tuple[int, int]]:
                 return there.periods(name) + here.periods(name)
@@ -52,14 +71,9 @@ def test_djstripe_goes_on_for_three_months_and_each_period_is_billed_once(tmp_pa
                 eventually(lambda name=name: len(periods(name)) >= 4, within=120)
 
             states: dict[str, list[object]] = {}
-            event_counts = [0]
 
             def is_current() -> bool:
-                found = shop("subscriptions")
-                for trace in found["failed"]:
-                    pytest.fail(trace)
-                event_counts.append(found["event_count"])
-                if event_counts[-1] > event_counts[-2]:
+                if is_busy():
                     return False
                 for one in made:
                     now = here.get(f"subscriptions/{one['id']}")
