@@ -62,6 +62,7 @@ package enum AdminRoutes {
         .page("ranges", .open) { JSON.line(await RangesPage($0.node, $1)) },
         .page("rates", .open) { host, _ in JSON.line(await RatesPage(host.node)) },
         .page("release", .open) { host, _ in await ReleasePage(host.node).map(JSON.line) },
+        .page("replica", .closed) { await ReplicaPage($0.node, $1).map(JSON.line) },
         .page("restore", .open) { host, _ in
             await RestorePage(host.node, host.file.configuration).map(JSON.line)
         },
