@@ -39,6 +39,7 @@ public struct GatewayOptions: Sendable {
     /// The rows that a split reads at a time: some milliseconds of the loop, and more than payments
     /// change meanwhile.
     public var splitRowCount = 2048
+    public var bounds = WorkBounds()
     /// The cards of the jurisdiction whose histories the node keeps.
     public var cardHistoryCount = CardTable.usualCountMax
     /// Set by the node.

@@ -1,5 +1,6 @@
 import Cluster
 import Environment
+import Gateway
 import Journal
 import Primitives
 import Raft
@@ -15,6 +16,7 @@ struct HostParts {
     let snapshots: SnapshotStorage
     let environment: NodeEnvironment
     let cacheMegabytes: Int
+    let bounds: WorkBounds
 
     init(
         _ recovery: NodeRecovery, _ configuration: NodeConfiguration, _ seat: Seat,
@@ -22,6 +24,7 @@ struct HostParts {
     ) {
         (journal, start, stored) = (recovery.journal, recovery.start, recovery.stored)
         (snapshots, cacheMegabytes) = (recovery.snapshots, configuration.cacheMegabytes)
+        bounds = configuration.gateway.bounds
         self.environment = environment
         node = ClusterNode(
             seat: seat, loop: environment.loop, journal: journal, log: recovery.promises,
@@ -45,7 +48,8 @@ struct HostParts {
 
     /// The share of each of a node's replicas.
     func cleanCount(among count: Int) -> Int {
-        max(Self.cleanCountMin, cacheMegabytes * Self.cleanCountOfMegabyte / max(1, count))
+        let share = cacheMegabytes * Self.cleanCountOfMegabyte / max(1, count)
+        return bounds.cache(max(Self.cleanCountMin, share))
     }
 
     /// - Parameter founders: where the group's log begins, unless the start knows.

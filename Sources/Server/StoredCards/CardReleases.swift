@@ -11,7 +11,7 @@ struct CardReleases {
     let shard: ShardGateway
 
     /// The methods of one entry, whose lanes are held together.
-    private static let batchCount = 32
+    private var batchCount: Int { shard.options.bounds.batch(32) }
 
     /// The fact for the entry that deletes the customer or, without one, closes the merchant.
     func order(for owner: MerchantMode, _ customer: CustomerID?) async -> [ShardEvent] {
@@ -61,7 +61,7 @@ struct CardReleases {
 
     /// False when the term has ended.
     private func release(_ methods: [PaymentMethodID]) async -> Bool {
-        for batch in methods.chunks(of: Self.batchCount) {
+        for batch in methods.chunks(of: batchCount) {
             let isDone = await shard.lanes.holding {
                 await shard.replica.lanes(
                     ofRows: batch.map { .record(RecordID(.method, $0.stem), in: shard.group) })

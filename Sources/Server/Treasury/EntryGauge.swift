@@ -8,11 +8,15 @@ import Primitives
 /// payout or a checkout session anew, each with over 100 KB of metadata.
 struct EntryGauge {
     private let replica: Replica<GatewayMachine>
+    private let byteCountMax: Int
     private var byteCount = 0
     private var measured = (factCount: 0, rowCount: 0)
     private var sessions: Set<SessionID> = []
 
-    init(_ replica: Replica<GatewayMachine>) { self.replica = replica }
+    init(_ shard: ShardGateway) {
+        replica = shard.replica
+        byteCountMax = shard.options.bounds.entry(EntryParts.byteCountMax)
+    }
 
     /// Whether the next line has to wait for another entry. The lists only grow between calls.
     mutating func isFull(
@@ -26,7 +30,7 @@ struct EntryGauge {
             else { continue }
             byteCount += await replica.session(id)?.encoded.count ?? 0
         }
-        return byteCount >= EntryParts.byteCountMax
+        return byteCount >= byteCountMax
     }
 }
 

@@ -91,7 +91,7 @@ extension Treasury {
             now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
-        var gauge = EntryGauge(replica)
+        var gauge = EntryGauge(shard)
         for entry in entries {
             if await gauge.isFull(with: intake.payments, breaks, intake.facts) {
                 end = entry.place

@@ -61,9 +61,9 @@ extension GatewayRouter {
                 found(outdated.count)
                 continue
             }
-            for start in stride(from: 0, to: outdated.count, by: Self.resealedCountMax) {
-                let batch = outdated[start...].prefix(Self.resealedCountMax).compactMap(
-                    cards.resealed)
+            let count = leader.options.bounds.batch(Self.resealedCountMax)
+            for start in stride(from: 0, to: outdated.count, by: count) {
+                let batch = outdated[start...].prefix(count).compactMap(cards.resealed)
                 if batch.isEmpty { continue }
                 guard await leader.propose([.cardsResealed(batch)]) else { return }
                 found(batch.count)

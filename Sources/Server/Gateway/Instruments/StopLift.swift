@@ -60,7 +60,7 @@ package actor StopLiftService: AnsweringService {
     private let shard: ShardGateway
 
     /// A standing has up to 2 KiB, and a page has to fit one entry.
-    private static let pageCount = min(256, AggregateQuery.limitMax)
+    private var pageCount: Int { shard.options.bounds.page(min(256, AggregateQuery.limitMax)) }
 
     package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
 
@@ -70,7 +70,7 @@ package actor StopLiftService: AnsweringService {
         let query = AggregateQuery(
             group: shard.group, kind: AggregateKind(.cardStanding),
             owner: CardStanding.stoppedColumn, cursor: ask.lastID.isEmpty ? nil : .after(position),
-            createdFrom: ask.from.milliseconds, limit: Self.pageCount)
+            createdFrom: ask.from.milliseconds, limit: pageCount)
         let page = await shard.replica.list(query)
             .compactMap { $0.record.flatMap(CardStanding.init(record:)) }
         let lift: @Sendable (inout CardStanding) -> Void = {
@@ -82,7 +82,7 @@ package actor StopLiftService: AnsweringService {
             return lifted != $0
         }
         if !ask.onlyCounts, await !shard.change(affected, lift) { return nil }
-        guard page.count == Self.pageCount, let last = page.last else {
+        guard page.count == pageCount, let last = page.last else {
             return StopLift.Answer(count: affected.count, next: nil)
         }
         var next = ask

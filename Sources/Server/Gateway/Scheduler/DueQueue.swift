@@ -68,8 +68,6 @@ package struct DueQueue: Sendable {
 
     /// A page takes the loop less than a millisecond.
     package static let pageCount = 256
-    /// A refill begins at half of this, and so has room for a page.
-    package static let queuedCountMax = 2 * pageCount
     /// Some megabytes. Scans wait beyond it, as when 128 merchants have full queues.
     private static let knownCountMax = 65_536
     /// With 80 ms between nodes, one merchant's half of these commits 800 items a second.
@@ -91,7 +89,11 @@ package struct DueQueue: Sendable {
     private var known: Set<Item> = []
     private var failing: [Item: (since: MonotonicInstant, retry: MonotonicInstant)] = [:]
 
-    package init() {}
+    let pageCount: Int
+    /// A refill begins at half of this, and so has room for a page.
+    private var queuedCountMax: Int { 2 * pageCount }
+
+    package init(pageCount: Int = DueQueue.pageCount) { self.pageCount = pageCount }
 
     /// Looks for rows that have come due. The scans start over once the last ones are paid for, as
     /// rows fail, or are written with a time that has passed.
@@ -112,7 +114,7 @@ package struct DueQueue: Sendable {
     package var nextRead: Read? {
         guard known.count < Self.knownCountMax else { return nil }
         for scan in scans {
-            let low = scan.bookmarks.filter { queued[$0.key]?.count ?? 0 <= Self.pageCount }
+            let low = scan.bookmarks.filter { queued[$0.key]?.count ?? 0 <= pageCount }
             if let first = low.values.min() {
                 return Read(list: scan.list, after: first, isRefill: true)
             }
@@ -126,14 +128,14 @@ package struct DueQueue: Sendable {
     package mutating func take(_ page: [Item], of read: Read, at now: MonotonicInstant) {
         guard let place = scans.firstIndex(where: { $0.list == read.list }) else { return }
         var scan = scans[place]
-        let end = page.count < Self.pageCount ? ListPosition.last : page[page.count - 1].position
+        let end = page.count < pageCount ? ListPosition.last : page[page.count - 1].position
         var reached = scan.bookmarks.filter { read.after <= $0.value && $0.value <= end }
         for (index, item) in page.enumerated() {
             let merchant = item.merchant
             let bookmark = scan.bookmarks[merchant]
             if let bookmark, reached[merchant] == nil, bookmark < item.position { continue }
             guard !known.contains(item), failing[item]?.retry ?? now <= now else { continue }
-            if queued[merchant]?.count ?? 0 < Self.queuedCountMax {
+            if queued[merchant]?.count ?? 0 < queuedCountMax {
                 add(item)
             } else if bookmark == nil || reached.removeValue(forKey: merchant) != nil {
                 // A bookmark never goes back, or rows that fail would starve those behind them.

@@ -24,7 +24,7 @@ package actor Scheduler: ShardService {
 
     private let shard: ShardGateway
     private var host: ShardHost { shard.host }
-    private var queue = DueQueue()
+    private var queue: DueQueue
     private var isStarting = false
     /// A pass that begins once the read in flight has ended.
     private var wantedPass: (retriesAll: Bool, at: MonotonicInstant)?
@@ -45,6 +45,7 @@ package actor Scheduler: ShardService {
     package init(_ shard: ShardGateway) {
         self.shard = shard
         loop = shard.loop
+        queue = DueQueue(pageCount: shard.options.bounds.page(DueQueue.pageCount))
     }
 
     package func open() { scheduleTick(after: Self.firstDelay) }
@@ -189,9 +190,9 @@ package actor Scheduler: ShardService {
                 let page = await shard.replica.dueItems(
                     of: read.list, after: read.after,
                     through: shard.clock.now(isLive: !read.list.hasTestClock),
-                    limit: DueQueue.pageCount)
+                    limit: queue.pageCount)
                 queue.take(page, of: read, at: loop.now)
-                isPageFull = page.count == DueQueue.pageCount
+                isPageFull = page.count == queue.pageCount
             }
             while count < Self.batchCount, let item = queue.next() {
                 // Billing's steps write many rows. At half the pace 100,000 take nine minutes.

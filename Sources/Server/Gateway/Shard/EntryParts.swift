@@ -27,10 +27,12 @@ package struct EntryParts {
     /// Fewer facts are not measured: all entries of a plain payment are among them.
     private static let factCountMin = 6
 
-    static func areTooLarge(_ facts: [ShardEvent]) -> Bool {
+    static func areTooLarge(_ facts: [ShardEvent], for bounds: WorkBounds) -> Bool {
         guard facts.count >= factCountMin else { return false }
         var byteCount = 0
         return facts.contains { fact in
+            // Without the last fact, or a part that ends with a large one would be split for ever.
+            if byteCount > bounds.entry(recordByteCountMax) { return true }
             switch fact {
             case .recordChanged, .recordTold: byteCount += fact.encoded.count
             default: break
@@ -76,12 +78,17 @@ package struct EntryParts {
 }
 
 extension ShardGateway {
+    nonisolated func needsParts(_ facts: [ShardEvent]) -> Bool {
+        EntryParts.areTooLarge(facts, for: options.bounds)
+    }
+
     /// Commits independent facts in as many entries as they need; false when some were left.
     package func proposeInParts(_ facts: [ShardEvent]) async -> Bool {
         var rest = facts[...]
+        let byteCountMax = options.bounds.entry(EntryParts.byteCountMax)
         while !rest.isEmpty {
             var (part, byteCount) = ([ShardEvent](), 0)
-            while byteCount < EntryParts.byteCountMax, let fact = rest.popFirst() {
+            while byteCount < byteCountMax, let fact = rest.popFirst() {
                 part.append(fact)
                 byteCount += fact.encoded.count
             }

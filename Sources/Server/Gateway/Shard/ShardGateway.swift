@@ -266,7 +266,7 @@ package actor ShardGateway: LoopActor {
     /// Commits and applies facts together; false when certainly nothing was committed.
     package func propose(_ events: [ShardEvent]) async -> Bool {
         defer { reserves.onLoop { $0.release(events) } }
-        if EntryParts.areTooLarge(events), let done = await EntryParts(shard: self).commit(events) {
+        if needsParts(events), let done = await EntryParts(shard: self).commit(events) {
             return done
         }
         guard !isOver else { return false }
@@ -296,7 +296,7 @@ package actor ShardGateway: LoopActor {
     /// The same for facts that must not be lost: waits while the shard is overloaded.
     package func proposeCertainly(_ events: [ShardEvent]) async -> Bool {
         defer { reserves.onLoop { $0.release(events) } }
-        if EntryParts.areTooLarge(events), let done = await EntryParts(shard: self).commit(events) {
+        if needsParts(events), let done = await EntryParts(shard: self).commit(events) {
             return done
         }
         while true {

@@ -36,7 +36,7 @@ struct LostSales {
     /// Twice the time for which the slowest records are adopted.
     static let searchMilliseconds = 60 * CivilDay.milliseconds
     /// The breaks of one entry, and the rows of one read.
-    private static let pageSize = 200
+    private var pageSize: Int { shard.options.bounds.page(200) }
 
     init(_ shard: ShardGateway) { self.shard = shard }
 
@@ -82,7 +82,7 @@ struct LostSales {
     mutating func report() async {
         var breaks: [PaymentID: ClearingBreak] = [:]
         for (id, since) in unclaimed.sorted(by: { $0.key.stem < $1.key.stem }) {
-            guard breaks.count < Self.pageSize else { break }
+            guard breaks.count < pageSize else { break }
             guard let payment = await shard.replica.payment(id), payment.isUnclaimed,
                 await shard.replica.clearingBreak(id.unclaimedBreak) == nil
             else {
@@ -152,9 +152,9 @@ struct LostSales {
                 AggregateQuery(
                     group: shard.group, kind: kind, owner: owner.listText, cursor: cursor,
                     createdFrom: created.lowerBound, createdThrough: created.upperBound,
-                    limit: Self.pageSize))
+                    limit: pageSize))
             found += page.compactMap(pick)
-            guard page.count == Self.pageSize, let last = page.last?.place else { break }
+            guard page.count == pageSize, let last = page.last?.place else { break }
             cursor = .after(last)
         }
         return found

@@ -12,7 +12,7 @@ import StateStore
 
 extension Adopter {
     /// The facts of one entry.
-    private static let factCountMax = 256
+    private var factCountMax: Int { shard.options.bounds.batch(256) }
     /// No shard's counter gets this high, so such a reference is foreign.
     private static let sequenceMax: UInt64 = 1 << 40
 
@@ -30,7 +30,7 @@ extension Adopter {
                 continue
             }
             // A payment with two attempts has two records.
-            if facts.count >= Self.factCountMax || known.map({ changed.contains($0) }) == true {
+            if facts.count >= factCountMax || known.map({ changed.contains($0) }) == true {
                 try await commitAdopted(facts)
                 (facts, changed) = ([], [])
             }
@@ -76,8 +76,8 @@ extension Adopter {
             for event in events { try payment.evolve(event) }
             facts.append(.payment(PaymentScope(payment), base: 0, events: [.created(new)] + events))
         }
-        for start in stride(from: 0, to: facts.count, by: Self.factCountMax) {
-            try await shard.commit(Array(facts[start...].prefix(Self.factCountMax)))
+        for start in stride(from: 0, to: facts.count, by: factCountMax) {
+            try await shard.commit(Array(facts[start...].prefix(factCountMax)))
         }
     }
 
@@ -157,7 +157,7 @@ extension Adopter {
                 facts += more
                 count += more.isEmpty ? 0 : 1
             } catch { conflicts.append("\(record.source) \(record.reference.attempt): \(error)") }
-            if facts.count >= Self.factCountMax || place == records.count - 1, !facts.isEmpty {
+            if facts.count >= factCountMax || place == records.count - 1, !facts.isEmpty {
                 try await commitAdopted(facts)
                 facts = []
             }

@@ -13,13 +13,13 @@ struct HeldOrders {
     var covered: Set<String> = []
 
     /// The rows of one entry.
-    private static let rowCountMax = 256
+    private var rowCountMax: Int { shard.options.bounds.batch(256) }
 
     /// Commits their breaks, which keep them from being sent once the shard is open.
     func hold() async throws {
         let rows = await breaks().map(MoneyRow.break)
-        for start in stride(from: 0, to: rows.count, by: Self.rowCountMax) {
-            try await shard.commit([.stored(Array(rows[start...].prefix(Self.rowCountMax)))])
+        for start in stride(from: 0, to: rows.count, by: rowCountMax) {
+            try await shard.commit([.stored(Array(rows[start...].prefix(rowCountMax)))])
         }
     }
 

@@ -45,7 +45,7 @@ struct LogReplay {
     }
 
     /// Some 200 payments, and a few hundredths of a second on the loop.
-    private static let batchByteCountMax = 256 << 10
+    private var batchByteCountMax: Int { shard.options.bounds.entry(256 << 10) }
     /// Leaves room for the facts around it in an entry of 1 MiB.
     private static let entryByteCountMax = 1000 << 10
 
@@ -189,7 +189,7 @@ struct LogReplay {
         if reading?.isOpen == true { position.stamp = max(position.stamp, stamp) }
         let entry = ShardEntry(stamp: stamp, events: facts + [.backup(.replay(position))])
         let byteCount = entry.encoded.count
-        if batchByteCount + byteCount > Self.batchByteCountMax { try await flush() }
+        if batchByteCount + byteCount > batchByteCountMax { try await flush() }
         guard byteCount <= Self.entryByteCountMax else { throw Stop() }
         await tally.count(facts, in: shard.replica, position)
         batch.append(entry)

@@ -18,7 +18,7 @@ struct WindowOpening {
     /// Ten days at that rate, and a small part of a shard's numbers.
     private static let traceJumpMax: Int64 = 1 << 34
     /// The rows of one entry.
-    private static let rowCountMax = 200
+    private var rowCountMax: Int { shard.options.bounds.batch(200) }
 
     /// Commits the doubts and skips the STANs. Returns the fact for the entry that opens the shard.
     ///
@@ -55,14 +55,14 @@ struct WindowOpening {
             if covered.contains(name), doubt.merchant == nil { doubt.closer = .adoption }
             facts.append(.backup(.doubt(doubt)))
         }
-        for start in stride(from: 0, to: facts.count, by: Self.rowCountMax) {
-            try await shard.commit(Array(facts[start...].prefix(Self.rowCountMax)))
+        for start in stride(from: 0, to: facts.count, by: rowCountMax) {
+            try await shard.commit(Array(facts[start...].prefix(rowCountMax)))
         }
         for link in directory.allLinks.map(\.name) where !covered.contains(link) {
             let terminals = shard.traces.terminals(at: link)
-            for start in stride(from: 0, to: terminals.count, by: Self.rowCountMax) {
+            for start in stride(from: 0, to: terminals.count, by: rowCountMax) {
                 shard.traces.use { traces in
-                    for terminal in terminals[start...].prefix(Self.rowCountMax) {
+                    for terminal in terminals[start...].prefix(rowCountMax) {
                         traces.terminals.skipUnknown(of: terminal, at: link)
                     }
                 }

@@ -155,7 +155,7 @@ struct Bookkeeper {
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
         var (closed, returned) = ([MoneyRow](), Set<String>())
-        var gauge = EntryGauge(replica)
+        var gauge = EntryGauge(shard)
         for entry in entries {
             if await gauge.isFull(with: held, breaks) {
                 end = entry.place

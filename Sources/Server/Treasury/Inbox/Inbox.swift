@@ -199,7 +199,7 @@ struct Inbox {
         let entries = portion.entries.filter { $0.place >= file.place }
         var counter = await RowCounter(
             entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
-        var gauge = EntryGauge(replica)
+        var gauge = EntryGauge(shard)
         for entry in entries {
             if await gauge.isFull(with: intake.payments, rows, intake.facts) {
                 end = entry.place

@@ -32,7 +32,8 @@ struct DoubleDesk {
         guard await shard.openedAt != nil, shard.host.clusterVersion.supports(.windowOfDoubt) else {
             return
         }
-        while await inLane({ await checkPage() }) {}
+        let limit = shard.options.bounds.page(Self.pageSize)
+        while await inLane({ await checkPage(limit: limit) }) {}
         for found in await replica.openBreaks() where !shard.hasEnded {
             if let line = found.line { await review(found, line) }
         }
@@ -56,7 +57,7 @@ struct DoubleDesk {
     }
 
     /// False when there is no more to check. In the lane.
-    private func checkPage(limit: Int = pageSize) async -> Bool {
+    private func checkPage(limit: Int) async -> Bool {
         let page = await rows(of: WatchedCharge.uncheckedList, limit: limit)
         var (changed, breaks) = ([String: WatchedCharge](), [PaymentID: ClearingBreak]())
         var cancels: [PaymentID: ClearingBreak] = [:]

@@ -32,7 +32,7 @@ actor SanctionsScreener: LoopActor {
     /// Nil until the stored cases are counted.
     private var undecided: Int?
 
-    private static let pageCount = 100
+    private var pageCount: Int { shard.options.bounds.page(100) }
     /// Between two merchants: leaves the worker to reads of the store.
     private static let pause = Duration.milliseconds(5)
     private static let retryPause = Duration.milliseconds(500)
@@ -189,7 +189,7 @@ actor SanctionsScreener: LoopActor {
             let page = await replica.list(
                 AggregateQuery(
                     group: shard.group, kind: .account, owner: accountOwner,
-                    cursor: last.map { .after($0) }, limit: Self.pageCount))
+                    cursor: last.map { .after($0) }, limit: pageCount))
             if page.isEmpty { return true }
             for case .record(.account(let account)) in page {
                 last = ListPosition(created: account.created.milliseconds, id: account.id.stem.text)
