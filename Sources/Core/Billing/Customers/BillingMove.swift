@@ -65,6 +65,9 @@ struct MovedCustomer {
         if new.status.ended != nil, old?.status.ended == nil {
             try SubscriptionEnding(work: work).stopInvoices(of: new)
         }
+        if let old, case .promised = old.custody, old.status.ended != nil {
+            try MissedPeriods(work: work).draft(ofCanceled: new)
+        }
     }
 
     func told(_ facts: [BillingDecision.Fact]) -> [BillingDecision.Fact] {

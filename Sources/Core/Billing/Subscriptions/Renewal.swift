@@ -14,9 +14,12 @@ struct Renewal {
     }
 
     /// Takes the earliest step, if its time has come.
+    /// - Parameter waits: whether a period waits for the first attempt of the one before.
     /// - Returns: false if there was none.
     @discardableResult
-    func step(_ found: Subscription, until: Timestamp?) throws(BillingStop) -> Bool {
+    func step(_ found: Subscription, until: Timestamp?, waits: Bool = true) throws(BillingStop)
+        -> Bool
+    {
         var subscription = found
         let ending = SubscriptionEnding(work: work)
         guard subscription.status.ended == nil else { return false }
@@ -24,7 +27,8 @@ struct Renewal {
             try ending.end(subscription, at: work.now)
             return true
         }
-        subscription.isWaiting = try Timers(work: work).isHeldBack(subscription) && !work.isPreview
+        subscription.isWaiting =
+            try Timers(work: work).isHeldBack(subscription) && !work.isPreview && waits
         // A renewal that is due already is announced by its own invoice.
         if subscription.notice != nil, work.isPreview || subscription.period.end <= work.now {
             subscription.announcedRenewal = subscription.period.end

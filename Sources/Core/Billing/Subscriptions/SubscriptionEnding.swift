@@ -8,10 +8,19 @@ struct SubscriptionEnding {
     /// The merchant's cancellation.
     /// - Returns: the final invoice.
     @discardableResult
-    func cancel(_ found: Subscription, _ request: SubscriptionEnd) throws(BillingStop) -> InvoiceID?
+    func cancel(_ stored: Subscription, _ request: SubscriptionEnd) throws(BillingStop)
+        -> InvoiceID?
     {
+        guard stored.status.ended == nil else { throw .noSuch("subscription", stored.id) }
+        let found = try MissedPeriods(work: work).bill(stored, upTo: work.now)
+        guard found.status.ended == nil else { return nil }
+        // These would have been charged before the cancellation, had billing not been behind.
+        func isOverdue(_ invoice: Invoice) -> Bool {
+            guard invoice.precedesNextPeriod else { return false }
+            if case .finalizes(let time) = invoice.collection { return time <= work.now }
+            return found.period != stored.period
+        }
         var subscription = found
-        guard subscription.status.ended == nil else { throw .noSuch("subscription", found.id) }
         subscription.cancellation = nil
         subscription.cancellationDetails.feedback =
             request.feedback ?? found.cancellationDetails.feedback
@@ -24,12 +33,22 @@ struct SubscriptionEnding {
             try isPending ? end(subscription, at: work.now) : expire(subscription, at: work.now)
             return nil
         }
+        guard !MissedPeriods.exist(in: found, at: work.now) else {
+            // Its timer bills the periods that did not fit, and then ends it at this time.
+            subscription.cancellation =
+                found.cancellation.flatMap { $0.at < work.now ? $0 : nil }
+                ?? Subscription.Cancellation(
+                    at: work.now, isAtPeriodEnd: false, requested: work.now)
+            work.put(subscription)
+            return nil
+        }
         let pending = PendingItems(work: work)
         var amounts: [BilledAmount] = []
         if request.prorates {
             let unused = Period(start: max(work.now, found.period.start), end: found.period.end)
             amounts = try Proration(work: work).credit(
-                billedItems(of: found, over: unused), of: &subscription, over: unused,
+                billedItems(of: found, over: unused, sparing: isOverdue), of: &subscription,
+                over: unused,
                 as: request.creditsOnlyBilled ? .flexible : nil)
         } else if !request.invoicesNow {
             for item in try pending.waiting(for: found.id, in: found.currency, withWithheld: true)
@@ -37,7 +56,7 @@ struct SubscriptionEnding {
                 pending.delete(item)
             }
         }
-        try end(subscription, at: work.now)
+        try end(subscription, at: work.now, sparing: isOverdue)
         guard request.invoicesNow, !work.isCustomerGone else {
             for billed in amounts {
                 pending.add(pending.make(billed, in: found.currency, for: found.id))
@@ -50,11 +69,11 @@ struct SubscriptionEnding {
     /// The numbers of the items, without those whose time is only on a renewal that the payer will
     /// never be asked for. Their credit would be a gift.
     private func billedItems(
-        of subscription: Subscription, over span: Period
+        of subscription: Subscription, over span: Period, sparing isSpared: (Invoice) -> Bool
     ) throws(BillingStop) -> [Int] {
         let stems = subscription.items.flatMap(\.debits).compactMap { $0.line?.invoice.stem }
         let invoices: [Invoice] = try work.all(stems)
-        let dropped = invoices.filter {
+        let dropped = invoices.filter { !isSpared($0) }.filter {
             $0.reason == .cycle && ($0.voidedAt != nil || !$0.isAttempted && $0.paidAt == nil)
         }
         return subscription.items.filter { item in

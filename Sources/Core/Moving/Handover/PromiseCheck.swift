@@ -73,8 +73,11 @@ struct PromiseCheck {
         }
         guard sides.marker.ends(there.json) else {
             guard there.hasEnded else { return (here, promise) }
-            if here.status.ended == nil {
-                let ended = Timestamp(source: there.json["ended_at"].integer) ?? sides.now
+            let ended = Timestamp(source: there.json["ended_at"].integer) ?? sides.now
+            if let own = here.status.ended {
+                // The time between the two cancellations is not owed.
+                if own > promise.until { next.status = .canceled(at: min(own, ended)) }
+            } else {
                 (next.status, next.cancellation) = (.canceled(at: ended), nil)
                 next.cancellationDetails = there.copy?.cancellationDetails ?? .init()
             }

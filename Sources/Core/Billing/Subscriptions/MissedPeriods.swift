@@ -1,0 +1,50 @@
+import Payments
+import Primitives
+
+/// Makes the invoices that a subscription still lacks when it is canceled, as after an outage.
+/// They are those of its renewals, with the same ids.
+struct MissedPeriods {
+    let work: BillingWork
+
+    /// A year of daily renewals, and within `BillingBounds.invoiceCountMax`.
+    private static let countMax = 366
+    /// Leaves room in the decision for the draft that exceeds it, and for a final invoice.
+    private static let byteCountMax = BillingBounds.decisionByteCountMax / 3
+
+    /// A renewal is a draft for an hour, and a cancellation in that hour averts it.
+    static func exist(in subscription: Subscription, at time: Timestamp) -> Bool {
+        subscription.custody == .own && subscription.period.end.adding(hours: 1) <= time
+            && [.trialing, .active, .pastDue, .unpaid].contains(subscription.status)
+    }
+
+    /// Returns the subscription after as many of its overdue steps as fit one decision.
+    func bill(_ found: Subscription, upTo time: Timestamp) throws(BillingStop) -> Subscription {
+        guard Self.exist(in: found, at: time) else { return found }
+        var starts = [found.period.end]
+        while let last = starts.last, last <= time, starts.count <= Self.countMax {
+            starts.append(found.schedule.cycle(containing: last).end)
+        }
+        try work.load(starts.map { .record(work.ids.renewal(of: found.id, at: $0).row) })
+        var (subscription, byteCount, counted) = (found, 0, work.changed.count)
+        while Self.exist(in: subscription, at: time), byteCount < Self.byteCountMax,
+            subscription.period.end < starts[starts.count - 1],
+            try Renewal(work: work).step(subscription, until: nil, waits: false)
+        {
+            subscription = try work.subscription(found.id) ?? subscription
+            for id in work.changed[counted...] { byteCount += work.latest(id)?.encoded.count ?? 0 }
+            counted = work.changed.count
+        }
+        return subscription
+    }
+
+    /// For one that was canceled while a move held it. The payer may have canceled at Stripe long
+    /// before, so these invoices stay drafts for the merchant, as those of an unpaid one do.
+    func draft(ofCanceled found: Subscription) throws(BillingStop) {
+        guard case .canceled(let time) = found.status else { return }
+        var subscription = found
+        subscription.status = .unpaid
+        subscription = try bill(subscription, upTo: time)
+        subscription.status = found.status
+        work.put(subscription)
+    }
+}
