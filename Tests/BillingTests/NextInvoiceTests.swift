@@ -127,6 +127,67 @@ import Testing
         #expect(world.invoices.map(\.total) == [1000, 1000, 1000])
     }
 
+    @Test("a cancellation bills the periods that were missed", arguments: [false, true])
+    func canceledBehind(prorates: Bool) throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        try move.reach("2026-05-01")
+        let world = move.world
+        world.now = date("2026-09-16")
+        try world.cancel(move.id, prorates: prorates)
+        #expect(move.here.status == .canceled(at: world.now))
+        try world.advance(to: date("2026-12-01"))
+        #expect(world.invoices.map(\.total) == Array(repeating: 1000, count: 5))
+        #expect(world.invoices.allSatisfy { $0.paidAt != nil })
+        #expect((world.all() as [InvoiceItem]).map(\.billed.amount) == (prorates ? [-500] : []))
+    }
+
+    @Test("a cancellation behind more periods than fit one entry ends it once they are billed")
+    func canceledFarBehind() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        try move.reach("2026-05-01")
+        let world = move.world
+        let id = try world.subscribe(world.price(100, per: .day))
+        world.now = world.now.advanced(byMilliseconds: 370 * 86_400_000)
+        let end = world.now
+        try world.cancel(id)
+        try world.advance(hours: 48)
+        #expect(world[id].status == .canceled(at: end))
+        #expect(world.invoices.count { $0.subscription == id && $0.paidAt != nil } == 370)
+    }
+
+    @Test("the periods before a cancellation during a hold become drafts")
+    func canceledWhileHeld() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        move.world.now = date("2026-06-10")
+        try move.world.cancel(move.id)
+        try move.reach("2026-08-01")
+        #expect(move.here.status == .canceled(at: date("2026-06-10")))
+        #expect(move.world.invoices.map(\.status) == [.draft, .draft])
+    }
+
+    @Test("the shop is asked about a plan that it may have chosen", arguments: ["500", "1500"])
+    func chosenPlan(amount: String) throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        let (world, listed) = (move.world, move.here.items[0].price)
+        for price in [world.price(2000), listed] {
+            try world.advance(hours: 24)
+            try world.swap(move.id, to: price)
+        }
+        var terms = NewPrice(try #require(DecimalAmount(amount)), listed.currency)
+        terms.recurring = listed.recurring
+        let product = try #require((world.all() as [Product]).first)
+        move.there[0].terms.items[0].price = Price(
+            terms, id: listed.id, of: product, at: date("2020-01-01"))
+        move.there[0].marker = "\(world.owner.merchant)"
+        try move.reach("2026-05-01")
+        #expect(move.here.items[0].price == listed && move.reasons == [.otherPrice])
+        #expect(world.invoices.map(\.status) == [.draft])
+    }
+
     @Test("a method that stays at Stripe averts the last resort", arguments: [true, false])
     func stranded(hasMethod: Bool) throws {
         let move = try MovingWorld()

@@ -49,6 +49,8 @@ def test_the_upgrade_corrects_a_price_and_keeps_an_indian_subscriber(
         there.post("plans", amount=500, **plan)
         early = there.subscribe(items=[{"price": "gold"}])["id"]
         gone = there.subscribe(items=[{"price": "gold"}])
+        chosen = there.subscribe(items=[{"price": "gold"}])["id"]
+        there.post("plans", amount=800, **{**plan, "id": "silver"})
         there.call("DELETE", "plans/gold")
         there.post("plans", amount=1200, **plan)
         indian = there.subscribe(customer=there.new_customer("in")["id"])["id"]
@@ -58,6 +60,10 @@ def test_the_upgrade_corrects_a_price_and_keeps_an_indian_subscriber(
         advance(demo, 32)
         eventually(lambda: latest(early) == (1200, "paid"), within=60)
         eventually(lambda: latest(gone["id"]) == (1200, "paid"), within=60)
+        eventually(lambda: latest(chosen) == (1200, "paid"), within=60)
+        item = here.get(f"subscriptions/{chosen}")["items"]["data"][0]["id"]
+        for price in ("silver", "gold"):
+            here.post(f"subscriptions/{chosen}", items=[{"id": item, "price": price}])
         there.call("DELETE", f"customers/{gone['customer']}")
         path = f"subscriptions/{indian}"
         eventually(lambda: here.get(path)["status"] == "past_due", within=60)
@@ -74,5 +80,6 @@ def test_the_upgrade_corrects_a_price_and_keeps_an_indian_subscriber(
         assert here.get(path)["status"] == "past_due"
         advance(demo, 8)
         eventually(lambda: latest(early) == (500, "paid"), within=60)
+        assert here.get(f"subscription_items/{item}")["price"]["unit_amount"] == 1200
     finally:
         demo.stop()

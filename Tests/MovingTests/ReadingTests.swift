@@ -61,6 +61,7 @@ import WebWire
         #expect(dearer.version == 2 && dearer.unitAmount == DecimalAmount("2000"))
         let here = try subscription()
         #expect(PriceCorrection(here, prices: [try price()]) == nil)
+        #expect(PriceCorrection(here, prices: [dearer], chosen: here.items.map(\.number)) == nil)
         let corrected = try #require(PriceCorrection(here, prices: [dearer]))
         let both = "at Sunny: $15.005 for 1 × month; at Stripe: $20.00 for 1 × month"
         #expect(corrected.finding.detail?.hasPrefix(both) == true)

@@ -217,17 +217,24 @@ struct CustomerCopy: Sendable {
             let json = try await subscription(name)
         else { return }
         var prices: [Price] = []
-        for item in try await complete(json)["items"]["data"].elements {
+        let items = try await complete(json)["items"]["data"].elements
+        for item in items {
             guard let plan = item["price"].sourceID,
                 case .success(let own) = try await catalog.price(ofItem: item["price"], named: plan)
             else { continue }
             prices.append(own)
         }
+        guard PriceCorrection(stored, prices: prices) != nil else { return }
+        guard let lists = source.shard.services.first((any SearchRole).self),
+            let swapped = await lists.swappedItems(of: stored, in: source.shard)
+        else { throw .silent }
+        let times = items.compactMap { $0["created"].integer }
+        let added = stored.items.filter { !times.contains($0.created.seconds) }.map(\.number)
         let desk = BillingDesk(source.shard, of: owner)
         let result = try await source.commit(in: [.customer(stored.customer)]) { () throws(Stay) in
             guard let here: Subscription = await replica.stored(id.stem),
                 let customer = await replica.customer(here.customer),
-                let correction = PriceCorrection(here, prices: prices)
+                let correction = PriceCorrection(here, prices: prices, chosen: swapped + added)
             else { return [] }
             var move = BillingMove(customer)
             move.handed = [correction.subscription]

@@ -102,6 +102,39 @@ extension ListScan {
         guard let (found, end) = part else { return nil }
         return (found, end.map { .init(milliseconds: $0.created, id: Array($0.id.utf8)) })
     }
+
+    func swappedItems(of subscription: Subscription) async -> [Int]? {
+        let filters = [BillingFilter(.customer, subscription.customer.description)]
+        var numbers: [Int] = []
+        for list in [BillingList(.invoice, filters), BillingList(.invoiceItem, filters)] {
+            var cursor: ListPosition?
+            repeat {
+                let walk = ListWalk(
+                    from: subscription.created.seconds, through: nil, cursor: cursor)
+                let next = await part(
+                    of: SearchList(AggregateKind(list.kind), of: subscription.owner), walk,
+                    enough: 100, filter: list.searchFilter
+                ) { object -> [Int] in
+                    var amounts: [BilledAmount] = []
+                    if case .billing(.invoice(let one)) = object {
+                        amounts = one.lines.map(\.billed)
+                    }
+                    if case .billing(.invoiceItem(let one)) = object { amounts = [one.billed] }
+                    return subscription.items.filter { item in
+                        let id = SubscriptionItemID(
+                            subscription: subscription.id, number: item.number)
+                        return amounts.contains {
+                            $0.subscriptionItem == id && $0.price?.id != item.price.id
+                        }
+                    }.map(\.number)
+                }
+                guard let (found, end) = next else { return nil }
+                numbers += found
+                cursor = end
+            } while cursor != nil
+        }
+        return numbers
+    }
 }
 
 extension SearchList {

@@ -30,7 +30,8 @@ public enum HandoverStep: Sendable {
     }
 
     /// Gives a promised item the plan that it has at Stripe under the same id. Release 0.4.0 took
-    /// the catalog's, and a promise's digest has only the id.
+    /// the catalog's, and a promise's digest has only the id. The shop may have chosen the plan of
+    /// an item that it has changed since, so that renewal waits for it as a draft.
     private static func repricing(_ sides: BothSides) -> Self? {
         var change = HandoverChange(sides)
         for promise in sides.handover.promises {
@@ -43,10 +44,19 @@ public enum HandoverStep: Sendable {
                     // After a later release's cut-over, only the shop can have chosen a newer plan.
                     own.created > item.price.created || !sides.marker.isBound(to: there.json)
                 else { continue }
-                here.items[place].price = own
                 let found = NewPrice(termsOf: item.price).difference(from: NewPrice(termsOf: own))
+                let start = max(here.period.start, here.freeUntil ?? here.period.start)
+                let asks = found != nil && item.debits.contains { $0.period.start > start }
+                if asks {
+                    guard there.hasEnded else { continue }
+                    here.collectionPause = here.collectionPause ?? .init(behavior: .keepAsDraft)
+                } else {
+                    here.items[place].price = own
+                }
                 guard let detail = found?.detail else { continue }
-                let stay = Stay(.otherPrice, "\(detail), which now applies")
+                let result =
+                    asks ? "; check its items, and unset pause_collection" : ", which now applies"
+                let stay = Stay(.otherPrice, detail + result)
                     .gated(isKnown: sides.bindsMarkers)
                 // One entry takes one finding for a subscription.
                 change.findings.removeAll { $0.foreign == there.foreign }

@@ -2,18 +2,21 @@ public import Payments
 import Primitives
 
 /// Gives a subscription that renews here the plans that it had at Stripe under the same ids.
-/// Release 0.4.0 took the catalog's. The shop may have chosen that plan since, so no price rises.
+/// Release 0.4.0 took the catalog's. An item that the shop has put on that plan stays, and no
+/// price that a payer has renewed at rises.
 public struct PriceCorrection: Sendable {
     public let subscription: Subscription
     public let finding: Stay
 
     /// Nil if the amounts agree.
     ///
-    /// - Parameter prices: of its items at Stripe.
-    public init?(_ here: Subscription, prices: [Price]) {
+    /// - Parameters:
+    ///   - prices: of its items at Stripe.
+    ///   - chosen: the numbers of the items that the shop has added, or had on another plan.
+    public init?(_ here: Subscription, prices: [Price], chosen: [Int] = []) {
         var (next, detail) = (here, String?.none)
         var kept: String?
-        for (place, item) in here.items.enumerated() {
+        for (place, item) in here.items.enumerated() where !chosen.contains(item.number) {
             guard let own = prices.first(where: { $0.id == item.price.id }),
                 let found = NewPrice(termsOf: item.price).difference(from: NewPrice(termsOf: own))
             else { continue }

@@ -128,4 +128,8 @@ package protocol SearchRole: ShardService {
     /// at the search's end, and is nil when the node stops.
     func invoices(crediting invoice: Invoice, in shard: ShardGateway) async
         -> (found: [InvoiceID], place: CreditSearch.Place?)?
+
+    /// The numbers of the items that were ever billed under another price's id. Nil when the node
+    /// stops.
+    func swappedItems(of subscription: Subscription, in shard: ShardGateway) async -> [Int]?
 }

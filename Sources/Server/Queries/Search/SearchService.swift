@@ -58,6 +58,12 @@ package actor SearchService: SearchRole {
             .invoices(crediting: invoice)
     }
 
+    package func swappedItems(of subscription: Subscription, in shard: ShardGateway) async -> [Int]?
+    {
+        await ListScan(shard.replica, shard, deadline: loop.now + Duration.seconds(60))
+            .swappedItems(of: subscription)
+    }
+
     func index(ofFeed owner: MerchantMode) -> FeedIndex? { feeds[owner]?.index }
 
     func note(_ summary: FeedIndex.Summary, ofFullPage page: UInt64, of owner: MerchantMode) {
