@@ -131,15 +131,20 @@ final class SimulatedNode: @unchecked Sendable {
         let nodes = plan.nodes.enumerated().map { place, node in
             let (name, profile) = ("\(prefix)-node\(place + 1)", node.profile)
             return ClusterPlan.Node(
-                id: node.id, name: name, region: profile.region, zone: profile.zone,
+                id: MemberID(UInt64(place + 1)), name: name, region: profile.region,
+                zone: profile.zone,
                 jurisdiction: profile.jurisdiction, address: SocketAddress(host: name, port: 7000))
         }
-        let own = nodes.first { $0.id == plan.own.id }!.profile.name
-        return try SimulatedNode(
+        let place = plan.nodes.firstIndex { $0.profile.name == plan.ownName }!
+        let own = nodes[place].profile.name
+        let copy = try SimulatedNode(
             world,
             ClusterPlan(
                 cluster: cluster, ownName: own, nodes: nodes, replicaCount: plan.replicaCount),
             shardCount: shardCount)
+        (copy.adjust, copy.onNotice) = (adjust, onNotice)
+        (copy.keyPolicy, copy.keyringStore) = (keyPolicy, keyringStore)
+        return copy
     }
 
     /// The store of the node, which runs.
@@ -319,6 +324,10 @@ final class SimulatedNode: @unchecked Sendable {
     ) throws {
         guard let point = restorePoint.take(), let archive else { return }
         let (random, now) = (incarnation.random, incarnation.loop.wallTime)
+        // As `sunny restore`, which only warns: the node's own keys may be enough.
+        if let keyringStore {
+            try? vault.fetchKeys(from: keyringStore.keyrings, stores: true, random: random)
+        }
         let shelf = BackupShelf(archive, configuration, vault, random: random, now: now)
         var state = try RestoredState(
             configuration, from: shelf.plan(to: point), into: store, vault, random: random)
