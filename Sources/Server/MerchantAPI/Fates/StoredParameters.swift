@@ -9,7 +9,7 @@ extension ParameterFate {
             (customers, "business_name individual_name preferred_locales")),
         .stored(
             "A product's texts and marks are for the shop: no payment uses them.",
-            (products, "shippable statement_descriptor unit_label url"),
+            (products, "shippable statement_descriptor url"),
             ("POST prices prices/:id plans plans/:id", "nickname")),
         .stored(
             "Sunny calculates no tax.",

@@ -50,7 +50,7 @@ components:
             - {type: string, maxLength: 0}
         after_last_retry:
           description: >-
-            What becomes of a subscription whose last retry has failed. Until you set this, Sunny
+            The action on a subscription whose last retry has failed. Until you set this, Sunny
             cancels it.
           type: string
           enum: [cancel, mark_unpaid, leave_past_due]

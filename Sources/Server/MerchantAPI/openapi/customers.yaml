@@ -51,7 +51,7 @@ paths:
               not: {required: [payment_method, source]}
               properties:
                 name:
-                  description: The person or company to whom invoices are addressed.
+                  description: The name of the person or company on invoices.
                   $ref: "#/components/schemas/Text"
                 email:
                   description: >-
@@ -161,7 +161,7 @@ paths:
               additionalProperties: false
               properties:
                 name:
-                  description: The person or company to whom invoices are addressed.
+                  description: The name of the person or company on invoices.
                   $ref: "#/components/schemas/Text"
                 email:
                   description: >-
