@@ -142,6 +142,32 @@ import Testing
         #expect((world.all() as [InvoiceItem]).map(\.billed.amount) == (prorates ? [-500] : []))
     }
 
+    @Test("a cancellation at the period's end means the present period, also while behind")
+    func canceledLaterBehind() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        try move.reach("2026-05-01")
+        let world = move.world
+        world.now = date("2026-09-16")
+        for _ in 0..<2 { try world.update(move.id) { $0.cancelsAtPeriodEnd = true } }
+        try world.advance(to: date("2026-12-01"))
+        #expect(move.here.status == .canceled(at: date("2026-10-01")))
+        #expect(world.invoices.map(\.total) == Array(repeating: 1000, count: 5))
+    }
+
+    @Test("a missed period that is canceled in its first hour stays a draft")
+    func canceledInFirstHour() throws {
+        let move = try MovingWorld()
+        try move.cutOver()
+        try move.reach("2026-05-01")
+        let world = move.world
+        world.now = date("2026-07-01").advanced(byMilliseconds: 60_000)
+        try world.cancel(move.id)
+        try world.advance(to: date("2026-12-01"))
+        #expect(world.invoices.count { $0.paidAt != nil } == 2)
+        #expect(world.invoices.count { $0.status == .draft } == 1)
+    }
+
     @Test("a cancellation behind more periods than fit one entry ends it once they are billed")
     func canceledFarBehind() throws {
         let move = try MovingWorld()

@@ -143,6 +143,10 @@ struct Relay {
             update.cancelAt = .set(.at(time))
         } else {
             update.cancelsAtPeriodEnd = true
+            // The payer has canceled before the periods that are still to be billed.
+            if subscription.period.end < source.now {
+                update.prorationDate = subscription.period.end
+            }
         }
         let input = BillingInput.command(.updateSubscription(subscription.id, update))
         guard

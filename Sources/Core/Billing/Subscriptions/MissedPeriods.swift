@@ -11,9 +11,10 @@ struct MissedPeriods {
     /// Leaves room in the decision for the draft that exceeds it, and for a final invoice.
     private static let byteCountMax = BillingBounds.decisionByteCountMax / 3
 
-    /// A renewal is a draft for an hour, and a cancellation in that hour averts it.
+    /// A period in its first hour counts too. A cancellation stops its draft, as that of a renewal
+    /// on time.
     static func exist(in subscription: Subscription, at time: Timestamp) -> Bool {
-        subscription.custody == .own && subscription.period.end.adding(hours: 1) <= time
+        subscription.custody == .own && subscription.period.end < time
             && [.trialing, .active, .pastDue, .unpaid].contains(subscription.status)
     }
 

@@ -193,12 +193,17 @@ struct SubscriptionTerms {
     /// Sets the cancellation, and lets the period end with it or at its natural end.
     func applyCancellation(to subscription: inout Subscription) throws(BillingStop) {
         let (end, old) = (subscription.naturalEnd, subscription.cancellation)
-        var planned = old.map { (at: $0.isAtPeriodEnd ? end : $0.at, isAtEnd: $0.isAtPeriodEnd) }
-        if let isAtEnd = update.cancelsAtPeriodEnd { planned = isAtEnd ? (end, true) : nil }
+        // While billing is behind, the period of a request is a later one than the stored period.
+        let isBehind = MissedPeriods.exist(in: subscription, at: work.now) && end < work.now
+        let time = update.prorationDate ?? work.now
+        var last = isBehind && end < time ? subscription.schedule.cycle(upTo: time).end : end
+        if isBehind, let old, old.isAtPeriodEnd { last = max(end, old.at) }
+        var planned = old.map { (at: $0.isAtPeriodEnd ? last : $0.at, isAtEnd: $0.isAtPeriodEnd) }
+        if let isAtEnd = update.cancelsAtPeriodEnd { planned = isAtEnd ? (last, true) : nil }
         switch update.cancelAt {
         case .keep: break
         case .set(nil): if update.cancelsAtPeriodEnd != true { planned = nil }
-        case .set(.periodEnd?): planned = (end, false)
+        case .set(.periodEnd?): planned = (last, false)
         case .set(.now?): try requireFuture(work.now, param: "cancel_at")
         case .set(.at(let time)?):
             if time != old?.at { try requireFuture(time, param: "cancel_at") }

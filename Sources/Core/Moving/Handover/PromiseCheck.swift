@@ -82,7 +82,7 @@ struct PromiseCheck {
                 next.cancellationDetails = there.copy?.cancellationDetails ?? .init()
             }
             next.custody = .own
-            return (next, nil)
+            return (next.afterCancellation(billed: period), nil)
         }
         let agrees = here.status.ended != nil || takeTerms(of: there, into: &next, &promise)
         if period.end != promise.until {
@@ -93,12 +93,14 @@ struct PromiseCheck {
         }
         guard there.hasEnded else { return (next, promise) }
         if !agrees { remark(there.copy == nil ? .unsupported : .changedOnBothSides) }
+        var billed = period
         if let end = Self.billedEnd(of: there.lines, after: period.end) {
-            next.take(Period(start: period.end, end: end), of: nil)
+            billed = Period(start: period.end, end: end)
+            next.take(billed, of: nil)
             remark(.billedLater)
         }
         next.custody = .own
-        return (next, nil)
+        return (next.afterCancellation(billed: billed), nil)
     }
 
     /// Copies terms that have changed only at Stripe. False if it has to ignore some.
@@ -133,5 +135,15 @@ struct PromiseCheck {
             else { return nil }
             return end
         }.max()
+    }
+}
+
+extension Subscription {
+    /// Keeps time that Stripe has billed out of the missed periods of a canceled subscription.
+    fileprivate func afterCancellation(billed: Period) -> Subscription {
+        guard let ended = status.ended, period.end < min(ended, billed.end) else { return self }
+        var next = self
+        next.period = billed
+        return next
     }
 }
