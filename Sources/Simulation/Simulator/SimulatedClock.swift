@@ -4,7 +4,7 @@ import Primitives
 struct SimulatedClock: Sendable {
     private let originNanoseconds: Int64
     private let driftPartsPerMillion: Int64
-    private let wallStart: Timestamp
+    private var wallStart: Timestamp
     /// How far civil time is off, in milliseconds.
     var wallOffsetMilliseconds: Int64 = 0
 
@@ -15,6 +15,10 @@ struct SimulatedClock: Sendable {
         let drift = parameters.clockDriftPartsPerMillion
         driftPartsPerMillion = Int64.random(in: -drift...drift, using: &random)
         wallStart = parameters.wallStart
+    }
+
+    mutating func skip(_ time: Duration) {
+        wallStart = wallStart.advanced(byMilliseconds: time.wholeMilliseconds)
     }
 
     func localTime(at worldNanoseconds: Int64) -> MonotonicInstant {

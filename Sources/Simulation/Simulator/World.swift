@@ -49,6 +49,9 @@ public final class World: @unchecked Sendable {
     public var random: SeededRandom
     /// The network of all processes.
     public let fabric: NetworkFabric
+    let fibers = FiberScheduler()
+    /// The civil time that all wall clocks have skipped.
+    private(set) var skippedTime = Duration.zero
 
     @exclusivity(unchecked) private var scheduling: SeededRandom
     @exclusivity(unchecked) private var events: EventQueue
@@ -81,6 +84,7 @@ public final class World: @unchecked Sendable {
         requireThread()
         precondition(!processes.contains { $0.name == name }, "two processes named \(name)")
         let process = SimulatedProcess(world: self, name: name, identifier: processes.count + 1)
+        process.clock.skip(skippedTime)
         processes.append(process)
         return process
     }
@@ -112,10 +116,59 @@ public final class World: @unchecked Sendable {
         end(.violated(text, elapsed: elapsed))
     }
 
+    /// Hands the failure to a scenario that reports it by itself. No step may follow.
+    func takeFailure() -> WorldFailure? { failure.take() }
+
+    /// Sets civil time forward, also for machines that are added later.
+    func skipCivilTime(_ time: Duration) {
+        skippedTime += time
+        for process in processes { process.clock.skip(time) }
+    }
+
+    // MARK: Fibers
+
+    /// Begins a script beside the others, in a later step of this instant. Its error fails the run.
+    @discardableResult
+    func spawn(_ name: String, _ script: @escaping () throws -> Void) -> Fiber {
+        let fiber = fibers.add(name) { [unowned self] in
+            guard failure == nil else { return }
+            do {
+                try script()
+            } catch {
+                end(error as? WorldFailure ?? .violated("\(name): \(error)", elapsed: elapsed))
+            }
+        }
+        schedule(after: .zero) { [fibers] in fibers.resume(fiber) }
+        return fiber
+    }
+
+    /// Ends all fibers while the objects of their scripts still exist. No step may follow.
+    func endFibers() {
+        let before = failure
+        end(.violated("the world has ended", elapsed: elapsed))
+        fibers.unwind()
+        failure = before
+    }
+
+    private func suspend(_ fiber: Fiber, limit: Duration, until condition: (() -> Bool)?) {
+        precondition(currentLoop == nil, "a wait within a step")
+        guard failure == nil else { return }
+        let timer = schedule(.scenario, subject: 0, atNanoseconds: limit.wholeNanoseconds) {
+            [fibers] in fibers.resume(fiber)
+        }
+        fibers.suspend(fiber, until: condition)
+        timer.cancel()
+    }
+
     // MARK: Running
 
     /// Runs until `time` since the beginning has passed.
     public func run(until time: Duration) throws(WorldFailure) {
+        if let fiber = fibers.current {
+            suspend(fiber, limit: time, until: nil)
+            if let failure { throw failure }
+            return
+        }
         let limit = time.wholeNanoseconds
         while try step(limitNanoseconds: limit) {}
         elapsedNanoseconds = max(elapsedNanoseconds, limit)
@@ -136,6 +189,12 @@ public final class World: @unchecked Sendable {
     public func run(
         limit: Duration, until condition: () -> Bool
     ) throws(WorldFailure) -> Bool {
+        if let fiber = fibers.current {
+            guard !condition() else { return true }
+            withoutActuallyEscaping(condition) { suspend(fiber, limit: limit, until: $0) }
+            if let failure { throw failure }
+            return condition()
+        }
         while !condition() {
             guard try step(limitNanoseconds: limit.wholeNanoseconds) else { return condition() }
         }
@@ -164,6 +223,7 @@ public final class World: @unchecked Sendable {
                 choiceCount == 1 ? 0 : Int(scheduling.next() % UInt64(choiceCount))
             if choice < ready.count { run(ready[choice]) } else { runEvent() }
         }
+        fibers.poll()
         stepCount += 1
         stepsThisInstant += 1
         if stepCount >= parameters.stepLimit || stepsThisInstant >= parameters.stepLimitPerInstant {
@@ -267,6 +327,7 @@ public final class World: @unchecked Sendable {
     /// continuations of tasks that will never continue, and which cannot be freed, and the
     /// continuation's destruction would be reported as a misuse.
     func tearDown() {
+        endFibers()
         for event in events.removeAll() where event.isOfProcess {
             if let action = event.take() { leak(action) }
         }

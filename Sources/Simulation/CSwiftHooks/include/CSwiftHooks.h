@@ -74,3 +74,14 @@ int CSwiftRunOnThread(size_t stackByteCount, void (*body)(void *context), void *
 /// `CSwiftFreeName`, or null when no symbol is known.
 char *CSwiftCopyFunctionName(const void *address);
 void CSwiftFreeName(char *name);
+
+/// A function with a stack of its own, which runs on the thread that resumes it.
+typedef struct CSwiftFiber CSwiftFiber;
+
+/// Null without memory. `body(context)` begins at the first resumption.
+CSwiftFiber *CSwiftMakeFiber(size_t stackByteCount, void (*body)(void *context), void *context);
+/// Returns once the fiber has suspended itself, or its body has returned.
+void CSwiftResumeFiber(CSwiftFiber *fiber);
+/// Called by the fiber itself.
+void CSwiftSuspendFiber(CSwiftFiber *fiber);
+void CSwiftFreeFiber(CSwiftFiber *fiber);

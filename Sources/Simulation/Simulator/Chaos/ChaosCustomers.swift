@@ -3,22 +3,15 @@ import Linearizability
 import MerchantAPI
 import Primitives
 
-/// The customers that `ChaosRun` starts, measures and stops.
-protocol ChaosTraffic: AnyObject {
-    var traffic: TrafficLog { get }
-    var paymentCount: Int { get }
-    var isDone: Bool { get }
-    func start()
-    func stop()
-}
-
 /// The load of a scenario. Customers come at its rate, whether others are served or not.
-final class ChaosCustomers: ChaosTraffic {
+final class ChaosCustomers {
     private let load: ChaosLoad
     private let hasProcessors: Bool
     private let front: any GatewayFront
     /// One for each merchant, the shop's first.
-    let recorders: [ClientRecorder]
+    private(set) var recorders: [ClientRecorder]
+    /// Those of clusters that a restore has replaced.
+    private var closedRecorders: [ClientRecorder] = []
     private(set) var clients: [SimulatedClient] = []
     private(set) var traffic = TrafficLog()
     private var auditors: [SimulatedAuditor] = []
@@ -49,12 +42,19 @@ final class ChaosCustomers: ChaosTraffic {
     }
 
     var violations: [String] {
-        recorders.compactMap { $0.history.violation() }.map { "P4 \($0)" }
+        (closedRecorders + recorders).compactMap { $0.history.violation() }.map { "P4 \($0)" }
     }
 
     func start() {
         origin = front.elapsed
-        scheduleNext(after: .zero)
+        if load.paymentsInTenSeconds > 0 { scheduleNext(after: .zero) }
+    }
+
+    /// A history is linearizable only within one cluster, as an archive may lose answers.
+    func beginNewHistories() {
+        for recorder in recorders { recorder.close() }
+        closedRecorders += recorders
+        recorders = recorders.map { ClientRecorder(front, secretKey: $0.secretKey) }
     }
 
     /// Counts from the last customer's due time, so that a late timer does not lower the rate.
@@ -110,6 +110,7 @@ final class ChaosCustomers: ChaosTraffic {
     /// take money again, and each replica has to open the shop's books once more.
     func stop() {
         isStopped = true
+        guard load.paymentsInTenSeconds > 0 else { return hasPaidAgain = true }
         let client = SimulatedClient(
             makeSender("last", recorders[0]), paymentCount: 1, contends: false, contentionSeed: 0)
         client.mix.holds = 0
@@ -135,17 +136,18 @@ final class ChaosCustomers: ChaosTraffic {
             seed: random.next(), flaw: nil)
     }
 
-    /// Reads every payment once more, spread over all nodes. Returns the time that this may take.
-    func audit(nodeCount: Int) -> Duration {
+    /// Reads every payment once more, spread over these nodes. Returns the time that it may take.
+    func audit(at nodes: [Int]) -> Duration {
         var longest = 0
         for merchant in recorders {
             let payments = merchant.subjects
-            let count = nodeCount * min(4, 1 + payments.count / 100)
-            longest = max(longest, payments.count / count)
+            let count = nodes.count * min(4, 1 + payments.count / 100)
+            longest = max(longest, payments.count / max(1, count))
             for place in 0..<count {
                 let part = stride(from: place, to: payments.count, by: count).map { payments[$0] }
                 let auditor = SimulatedAuditor(
-                    makeSender("auditor", merchant), node: place % nodeCount, payments: part)
+                    makeSender("auditor", merchant), node: nodes[place % nodes.count],
+                    payments: part)
                 auditors.append(auditor)
                 auditor.start()
             }

@@ -17,8 +17,6 @@ package final class ChaosRun {
     let customers: ChaosCustomers
     /// The back-end has them enrolled before the start, and audited at the end.
     package let subscribers: ChaosSubscribers
-    /// Set before the start, where others than `customers` make the load.
-    lazy var load: any ChaosTraffic = customers
     private var state = State.waiting
     private var conductor: ChaosConductor
     package private(set) var view: ClusterView
@@ -37,6 +35,12 @@ package final class ChaosRun {
     package var onProgress: ((Duration, String) -> Void)?
     /// Asked before each fault; a reason aborts the run instead.
     package var objection: (Disturbance) -> String? = { _ in nil }
+
+    /// Called when the load is over and only faults `for: ever` are left. Its callback ends them.
+    var beforeHealing: (@escaping () -> Void) -> Void = { $0() }
+    private var isHealing = false
+    /// When those were ended. Orders that they have blocked get their time from then on.
+    private var healedAt = Duration.zero
 
     private static let tickInterval = Duration.milliseconds(50)
     /// Steps that have not ended so long after the load are given up.
@@ -60,24 +64,31 @@ package final class ChaosRun {
 
     package var isOver: Bool { state == .over }
     /// Whether every request has its answer, payments succeed again, and every process is back.
-    package var isAtRest: Bool { load.isDone && injector.isAtRest }
+    package var isAtRest: Bool { customers.isDone && injector.isAtRest }
+
+    var isLoadOver: Bool {
+        state != .waiting && (state != .playing || now >= scenario.load.duration)
+    }
+    /// The faults in force, without momentary and counted ones.
+    var lasting: [Disturbance] { active.map(\.record.disturbance).filter { $0.duration > .zero } }
+    var begun: [Disturbance] { seen.steps.sorted { $0.key < $1.key }.map(\.value.disturbance) }
 
     package func start() {
         origin = front.elapsed
         state = .playing
         noteLeader()
-        load.start()
+        customers.start()
         tick()
     }
 
     /// Reads every payment once more. Returns the time within which the run is at rest again.
-    package func audit() -> Duration { customers.audit(nodeCount: view.places.count) }
+    package func audit() -> Duration { customers.audit(at: Array(view.places.indices)) }
 
     /// The record of the run, with the promises that the back-end has found broken.
     package func observation(violations: [String]) -> ChaosObservation {
         var seen = seen
-        seen.traffic = load.traffic
-        seen.paymentCount = load.paymentCount
+        seen.traffic = customers.traffic
+        seen.paymentCount = customers.paymentCount
         seen.violations = violations + customers.violations
         seen.duration = front.elapsed
         return seen
@@ -108,7 +119,7 @@ package final class ChaosRun {
     private func tick() {
         guard state == .playing else { return }
         collectProofs()
-        for directive in conductor.advance(to: now, view, load.traffic)
+        for directive in conductor.advance(to: now, view, customers.traffic)
         where state == .playing {
             switch directive {
             case .begin(let number, let disturbance): begin(number, disturbance)
@@ -119,12 +130,24 @@ package final class ChaosRun {
         guard state == .playing else { return }
         enforce()
         report()
-        let overtime = now - scenario.load.duration
-        if overtime >= (conductor.isOver && injector.isAtRest ? .zero : Self.overtimeMax) {
+        let overtime = now - max(scenario.load.duration, healedAt)
+        if lasting.contains(where: \.isPermanent) {
+            if overtime >= (lasting.allSatisfy(\.isPermanent) ? .zero : Self.overtimeMax) { heal() }
+        } else if overtime >= (conductor.isOver && injector.isAtRest ? .zero : Self.overtimeMax) {
+            collectProofs()
             endAll()
-            state = .over
-        } else {
-            front.schedule(after: Self.tickInterval) { [self] in tick() }
+            return state = .over
+        }
+        front.schedule(after: Self.tickInterval) { [self] in tick() }
+    }
+
+    /// Ends the faults that never heal by themselves, as the books cannot be read under them.
+    private func heal() {
+        guard !isHealing else { return }
+        isHealing = true
+        beforeHealing { [self] in
+            for (number, record) in active where record.disturbance.isPermanent { end(number) }
+            (isHealing, healedAt) = (false, now)
         }
     }
 
@@ -181,7 +204,7 @@ package final class ChaosRun {
     private func endAll() {
         for (number, _) in active { end(number) }
         enforce()
-        load.stop()
+        customers.stop()
     }
 
     /// Derives connections, clocks and load from the steps in force, which may overlap.
@@ -214,10 +237,10 @@ package final class ChaosRun {
         let second = now.wholeMilliseconds / 1000
         guard let onProgress, second > reportedSecond else { return }
         reportedSecond = second
-        let served = load.traffic.recent(.served, at: now) ?? 100
+        let served = customers.traffic.recent(.served, at: now) ?? 100
         let broken = active.map(\.record.disturbance).filter { !$0.fault.isMomentary }
         let parts = [
-            "\(load.traffic.count) requests", "\(ChaosText.figure(served, .served)) served",
+            "\(customers.traffic.count) requests", "\(ChaosText.figure(served, .served)) served",
             "leader \(leaderName ?? "none")",
         ]
         onProgress(

@@ -14,21 +14,24 @@ import Topology
 final class SimulatedMonitor: @unchecked Sendable {
     private let gateway: GatewayWorld
     private let run: ChaosRun
+    private let scenario: ChaosScenario
     /// When each node last said that it is ready; nil once it has said otherwise.
     private var readyAt: [Duration?]
 
     /// A load balancer's check times out after a second.
     private static let silenceMax = Duration.milliseconds(1200)
 
-    init(_ gateway: GatewayWorld, _ run: ChaosRun) {
-        self.gateway = gateway
-        self.run = run
-        readyAt = gateway.nodes.map { _ in gateway.elapsed }
+    init(_ simulation: SimulationRun) {
+        (gateway, run, scenario) = (simulation.gateway, simulation.chaos, simulation.scenario)
+        readyAt = Array(repeating: gateway.elapsed, count: gateway.nodes.count)
     }
 
     func start() {
         watchLeaders()
-        watchReadiness()
+        // Where availability is not judged, clients also ask the nodes that are in trouble.
+        if scenario.load.paymentsInTenSeconds > 0 || scenario.steps.contains(where: \.isPermanent) {
+            watchReadiness()
+        }
         watchBreakers()
     }
 
@@ -82,7 +85,7 @@ final class SimulatedMonitor: @unchecked Sendable {
             readyAt[place].map { gateway.elapsed - $0 <= Self.silenceMax } ?? false
         }
         // With no node left any may be asked.
-        gateway.balancedNodes = ready.isEmpty || run.isOver ? nil : ready
+        gateway.readyNodes = run.isOver ? nil : ready
         repeating(after: .milliseconds(200), watchReadiness)
     }
 

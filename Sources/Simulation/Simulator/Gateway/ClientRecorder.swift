@@ -50,12 +50,17 @@ package final class ClientRecorder {
     private var firstAnswers: [String: [UInt8]] = [:]
     /// The commands that had an answer, each once.
     private(set) var answered: [ClientRequest] = []
+    private(set) var isClosed = false
 
     /// - Parameter secretKey: of another merchant than the gateway's first.
     package init(_ world: any GatewayFront, secretKey: String? = nil) {
         self.secretKey = secretKey ?? world.secretKey
         self.world = world
     }
+
+    /// Ends the history, as a restored copy answers from now on. Its clients stop after their open
+    /// requests, whose payments the copy may lack.
+    func close() { isClosed = true }
 
     func add(_ subject: PaymentSubject) {
         places[subject.name] = subjects.count
@@ -71,6 +76,7 @@ package final class ClientRecorder {
 
     /// The places in the history that wait for the answer: one for each payment that it may show.
     func begin(_ request: ClientRequest, by client: Int) -> [Int] {
+        guard !isClosed else { return [] }
         let payments = request.question == .list ? subjects.map(\.name) : [request.payment]
         return payments.map {
             history.begin(client: client, payment: $0, request.question, at: now)
@@ -81,6 +87,7 @@ package final class ClientRecorder {
     func end(
         _ places: [Int], _ request: ClientRequest, _ response: APIResponse
     ) -> PaymentModel.Output? {
+        if isClosed { return [200, 400, 402, 404].contains(response.status) ? .taken : nil }
         guard let json = JSONText(response.body) else { return nil }
         if request.question == .list { return endList(places, response.status, json) }
         guard let output = PaymentModel.Output(request.question, response.status, json) else {
@@ -108,12 +115,13 @@ package final class ClientRecorder {
             case .bool(let hasMore)? = json["has_more"]
         else { return nil }
         var shown: [String: PaymentModel.Snapshot] = [:]
+        let orders = Set(subjects.map { Self.order($0.name) })
         for item in items {
-            // The payment of a subscriber's invoice is no client's.
-            if item["metadata"]?["order"] == nil, item["customer"]?.text != nil { continue }
-            guard let order = item["metadata"]?["order"]?.text,
-                let snapshot = PaymentModel.Snapshot(item)
-            else { return nil }
+            // The merchant's other programs make payments too.
+            guard let order = item["metadata"]?["order"]?.text, orders.contains(order) else {
+                continue
+            }
+            guard let snapshot = PaymentModel.Snapshot(item) else { return nil }
             if shown.updateValue(snapshot, forKey: order) != nil {
                 world.fail("a page has two payments of \(order)")
             }
@@ -130,6 +138,7 @@ package final class ClientRecorder {
 
     /// Answers under one key are equal to the byte.
     func checkReplay(_ key: String, _ response: APIResponse) {
+        guard !isClosed else { return }
         if let first = firstAnswers[key] {
             guard first != response.body else { return }
             let same = zip(first, response.body).prefix { $0 == $1 }.count

@@ -3,11 +3,20 @@ import Primitives
 
 /// What a merchant's server was sent: whether anything is missing, doubled or untrue.
 package final class EventBook {
-    /// One event, as it came first.
-    struct Delivery {
+    struct Told: Hashable {
         let type: String
         /// The id of the payment, refund or other object.
         let object: String
+
+        init(_ event: JSONText) {
+            type = event["type"]?.text ?? ""
+            object = event["data"]?["object"]?["id"]?.text ?? ""
+        }
+    }
+
+    /// One event, as it came first.
+    struct Delivery {
+        let told: Told
         /// The number of the event before it; 0 for the first.
         let previous: UInt64
         let body: [UInt8]
@@ -35,7 +44,7 @@ package final class EventBook {
             let id = json["id"]?.text.flatMap({ EventID($0) }), id.number == number
         else { return faults.append("event \(number) cannot be read") }
         deliveries[number] = Delivery(
-            type: type, object: json["data"]?["object"]?["id"]?.text ?? "", previous: previous,
+            told: Told(json), previous: previous,
             body: body)
         first = min(first ?? number, number)
         if type == "payment_intent.canceled", number > 2, previous == number - 2 {
@@ -73,27 +82,32 @@ package final class EventBook {
         where delivery.previous != (number == first ? 0 : predecessor(of: number)) {
             found.append("P8 event \(number) names \(delivery.previous) as the one before it")
         }
-        return found + doubles() + gaps(payments)
+        return found + Self.faults(of: deliveries.mapValues(\.told), payments)
+    }
+
+    /// Compares events, by their numbers, with the payments that they tell of.
+    static func faults(of events: [UInt64: Told], _ payments: [Payment]) -> [String] {
+        doubles(events) + gaps(events, payments)
     }
 
     /// Things that happen once, and were told under two ids.
-    private func doubles() -> [String] {
+    private static func doubles(_ events: [UInt64: Told]) -> [String] {
         let once: Set = [
             "payment_intent.created", "payment_intent.succeeded", "payment_intent.canceled",
             "refund.created", "customer.created",
         ]
-        var seen: Set<[String]> = []
-        return deliveries.sorted { $0.key < $1.key }.compactMap { number, delivery in
+        var seen: Set<Told> = []
+        return events.sorted { $0.key < $1.key }.compactMap { number, delivery in
             guard once.contains(delivery.type) else { return nil }
-            let isNew = seen.insert([delivery.type, delivery.object]).inserted
+            let isNew = seen.insert(delivery).inserted
             return isNew ? nil : "P8 \(delivery.type) of \(delivery.object) has two ids: \(number)"
         }
     }
 
     /// Payments of which less or more is told than happened.
-    private func gaps(_ payments: [Payment]) -> [String] {
+    private static func gaps(_ events: [UInt64: Told], _ payments: [Payment]) -> [String] {
         var told: [String: Set<String>] = [:]
-        for delivery in deliveries.values {
+        for delivery in events.values {
             told[delivery.object, default: []].insert(delivery.type)
         }
         var found: [String] = []
@@ -109,7 +123,8 @@ package final class EventBook {
             }
             let ends: Set = ["payment_intent.succeeded", "payment_intent.canceled"]
             if !expected.isSubset(of: types) || !types.intersection(ends).isSubset(of: expected) {
-                found.append("P8 \(payment.id) is \(payment.status.name), and told as \(types)")
+                found.append(
+                    "P8 \(payment.id) is \(payment.status.name), and told as \(types.sorted())")
             }
             for refund in payment.refunds {
                 let id = PartID(payment: payment.id, number: refund.number).text(prefix: "re_")

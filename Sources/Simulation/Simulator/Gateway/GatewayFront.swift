@@ -50,7 +50,8 @@ extension GatewayWorld: GatewayFront {
     var elapsed: Duration { world.elapsed }
 
     func pickNode(_ random: inout SeededRandom) -> Int {
-        balancedNodes?.randomElement(using: &random)
+        readyNodes?.filter { balancedNodes?.contains($0) ?? true }.randomElement(using: &random)
+            ?? balancedNodes?.randomElement(using: &random)
             ?? Int.random(in: 0..<(askedNodeCount ?? nodes.count), using: &random)
     }
 
@@ -76,7 +77,9 @@ extension GatewayWorld: GatewayFront {
             exchange.end(response, waited)
         }
         let startCount = node.startCount
-        watch(exchange) { node.running != nil && node.startCount == startCount }
+        watch(exchange) {
+            node.process.incarnation != nil && node.running != nil && node.startCount == startCount
+        }
     }
 
     /// As a balancer does: a healthy edge, or else any that runs.

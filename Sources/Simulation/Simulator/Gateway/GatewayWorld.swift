@@ -70,6 +70,17 @@ final class GatewayWorld {
     var askedNodeCount: Int?
     /// The nodes that a load balancer gives to clients; nil without one.
     var balancedNodes: [Int]?
+    /// The nodes that pass the balancer's health checks; nil without those.
+    var readyNodes: [Int]?
+    /// The places of the nodes that run, and that the balancer has not dropped.
+    var servingNodes: [Int] {
+        (balancedNodes ?? Array(nodes.indices)).filter { nodes[$0].topology != nil }
+    }
+
+    /// The time during which a plan's faults or restores were in force.
+    var troubledTime = Duration.zero
+    /// The clock for the timeouts of scripts, which stands still meanwhile.
+    var calmTime: Duration { world.elapsed - troubledTime }
 
     /// The number of shards at the founding.
     let shardCount: Int
@@ -180,12 +191,15 @@ final class GatewayWorld {
         }
     }
 
+    private var seeds: [(name: String, address: SocketAddress)] {
+        nodes[..<founderCount].map {
+            ($0.process.name, SocketAddress(host: $0.process.name, port: 7000))
+        }
+    }
+
     /// Puts edges in front of the first node's jurisdiction, before the start. Their files list
     /// only the founders.
     func addEdges(_ count: Int) {
-        let seeds = nodes[..<founderCount].map {
-            (name: $0.process.name, address: SocketAddress(host: $0.process.name, port: 7000))
-        }
         edges = (0..<count).map {
             SimulatedEdge(world, number: $0 + 1, jurisdiction: firstJurisdiction, seeds: seeds)
         }
@@ -208,7 +222,7 @@ final class GatewayWorld {
                 options: hostOptions,
                 journal: acquirerJournal, loop: incarnation.loop, network: incarnation.network,
                 worker: incarnation.makeWorker(), halt: incarnation.halt,
-                office: folders?.otherSources == nil
+                office: folders?.otherSources?.contains { $0.name == "acquirer" } ?? true
                     ? folders?.office(of: incarnation, isBank: false) : nil)
             self.host = host
             incarnation.loop.start(host) { host in
@@ -225,7 +239,10 @@ final class GatewayWorld {
         var chance = SeededRandom(seed: derivedSeed(world.seed, "joins"))
         for node in nodes[founderCount...] {
             let delay = Int64.random(in: joins, using: &chance)
-            world.schedule(after: .milliseconds(delay)) { node.start(settings) }
+            world.schedule(after: .milliseconds(delay)) { [unowned self] in
+                // A restore may have replaced it.
+                if nodes.contains(where: { $0 === node }) { node.start(settings) }
+            }
         }
     }
 
@@ -262,16 +279,29 @@ final class GatewayWorld {
     }
 
     /// Starts a restored cluster on new machines, which clients ask from now on.
-    ///
-    /// - Parameter jump: by which the clocks of all other machines have been set forward.
-    func startCopy(named name: String, restoredTo point: RestorePoint, jump: Duration = .zero)
-        throws
-    {
+    func startCopy(named name: String, restoredTo point: RestorePoint) throws {
         let cluster = ClusterID(world.random.next() | 1)
-        nodes = try nodes.map { try $0.makeCopy(named: name, of: cluster) }
-        newestTopology = Topology()
-        for node in nodes { node.process.jumpWallClock(by: jump) }
+        let pairs = try nodes.map { (old: $0, new: try $0.makeCopy(named: name, of: cluster)) }
+        for from in pairs {
+            for to in pairs {
+                world.fabric.link(from: from.new.process, to: to.new.process).latency =
+                    world.fabric.link(from: from.old.process, to: to.old.process).latency
+            }
+        }
+        (nodes, newestTopology) = (pairs.map(\.new), Topology())
         for node in nodes { node.start(settings, restoredTo: point) }
+        for edge in edges { edge.point(at: seeds) }
+    }
+
+    /// Runs the world until the condition holds; false if this much calm time passes first.
+    func run(forCalm patience: Duration, until condition: () -> Bool) throws -> Bool {
+        let end = calmTime + patience
+        while calmTime < end {
+            let limit = world.elapsed + max(end - calmTime, .milliseconds(1))
+            if try world.run(limit: limit, until: condition) { return true }
+            try world.run(until: limit)
+        }
+        return condition()
     }
 
     private static func founderCount(

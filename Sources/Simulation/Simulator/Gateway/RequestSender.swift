@@ -158,6 +158,9 @@ package final class RequestSender {
         guard number == attempt, let sending = current else { return }
         attempt += 1
         switch response.status {
+        case 409 where response.namesAdoptedPayment:
+            onProgress?(.answered(response, to: sending.request))
+            complete(nil)
         case 409, 429, 503:
             front.note(
                 "node\(node + 1) answered \(sending.request.key ?? sending.request.path) with "
@@ -188,5 +191,12 @@ package final class RequestSender {
         if let (at, old) = cache[request.path], front.elapsed - at < .seconds(30) { return old }
         cache[request.path] = (front.elapsed, response)
         return response
+    }
+}
+
+extension APIResponse {
+    /// Whether a restored copy takes the request for a sale that it has adopted. That is final.
+    var namesAdoptedPayment: Bool {
+        JSONText(body)?["error"]?["code"]?.text == "duplicate_of_adopted_payment"
     }
 }

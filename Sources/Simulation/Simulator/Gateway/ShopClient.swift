@@ -5,7 +5,8 @@ import Primitives
 final class ShopClient {
     private unowned let gateway: GatewayWorld
     private let origin: String?
-    private let secretKey: String
+    let secretKey: String
+    let name: String
     var random: SeededRandom
     /// The statuses beside 200 that a request may end with.
     var refusals = [400, 402]
@@ -17,11 +18,16 @@ final class ShopClient {
     /// - Parameters:
     ///   - origin: the address under which browsers reach the gateway.
     ///   - secretKey: of another merchant than the gateway's first.
-    init(_ gateway: GatewayWorld, origin: String? = nil, secretKey: String? = nil) {
+    ///   - name: sets its idempotency keys apart from those of the merchant's other clients.
+    init(
+        _ gateway: GatewayWorld, origin: String? = nil, secretKey: String? = nil,
+        name: String? = nil
+    ) {
+        self.name = name ?? "key"
         self.secretKey = secretKey ?? gateway.secretKey
         self.gateway = gateway
         self.origin = origin
-        random = SeededRandom(seed: derivedSeed(gateway.world.seed, secretKey ?? "shop"))
+        random = SeededRandom(seed: derivedSeed(gateway.world.seed, name ?? secretKey ?? "shop"))
     }
 
     func pick<Value>(_ values: [Value]) -> Value? { values.randomElement(using: &random) }
@@ -30,8 +36,11 @@ final class ShopClient {
     func get(_ path: String, _ query: String = "") throws -> JSONText {
         var answer: JSONText?
         send("GET", path, query) { answer = $0 }
-        _ = try gateway.world.run(limit: gateway.elapsed + .seconds(60)) { answer != nil }
-        if answer?["object"] == nil { gateway.fail("P7 \(path) has no answer") }
+        _ = try gateway.run(forCalm: .seconds(60)) { answer != nil }
+        if answer?["object"] == nil {
+            gateway.fail(
+                "P7 \(path) has no answer: \(answer?["error"]?["message"]?.text ?? "timeout")")
+        }
         return answer ?? .null
     }
 
@@ -55,7 +64,7 @@ final class ShopClient {
         openCount += 1
         let headers = [
             (name: "authorization", value: "Bearer \(secretKey)"),
-            (name: "idempotency-key", value: key ?? "key-\(keyCount)"),
+            (name: "idempotency-key", value: key ?? "\(name)-\(keyCount)"),
             (name: "accept", value: "application/json"),
         ]
         let isQuery = method == "GET"
@@ -67,7 +76,7 @@ final class ShopClient {
 
     private func asksForRetry(_ response: APIResponse) -> Bool {
         guard response.status == 409 else { return [429, 503].contains(response.status) }
-        return JSONText(response.body)?["error"]?["code"]?.text != "duplicate_of_adopted_payment"
+        return !response.namesAdoptedPayment
     }
 
     /// To any node, until the answer is definite.
@@ -84,7 +93,9 @@ final class ShopClient {
             }
             tried(response.status)
             if response.status != 200, !refusals.contains(response.status) {
-                gateway.fail("P1 \(message.path) was answered \(response.status)")
+                let text = JSONText(response.body)?["error"]?["message"]?.text ?? ""
+                gateway.fail(
+                    "P1 \(message.path) was answered \(response.status) to \(name): \(text)")
             }
             // A page comes as one text.
             answered(

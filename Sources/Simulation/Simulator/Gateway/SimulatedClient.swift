@@ -65,6 +65,10 @@ package final class SimulatedClient {
     private var holdStepCount = 0
     /// The last request, for other clients to send as well.
     private(set) var currentRequest: ClientRequest?
+    /// When each definite answer came.
+    private(set) var answerTimes: [Duration] = []
+    /// Whether a restore replaced the cluster amid its last payment.
+    private(set) var wasCutShort = false
     /// True once every payment was made.
     package private(set) var isDone = false
 
@@ -86,7 +90,7 @@ package final class SimulatedClient {
     // MARK: The script
 
     private func beginPayment() {
-        guard remaining > 0 else {
+        guard remaining > 0, !recorder.isClosed else {
             isDone = true
             currentRequest = nil
             return
@@ -233,10 +237,12 @@ package final class SimulatedClient {
     private func send(_ request: ClientRequest, isOnlyToVerify: Bool = false) {
         currentRequest = request
         sender.send(request, triesMax: triesMax) { [unowned self] response in
-            guard let response else {
+            wasCutShort = recorder.isClosed
+            guard let response, !wasCutShort else {
                 records[records.count - 1].isAbandoned = true
                 return beginPayment()
             }
+            answerTimes.append(world.elapsed)
             world.note("\(request.key ?? request.path) \(response.status)")
             take(response, to: request, isOnlyToVerify: isOnlyToVerify)
         }

@@ -8,7 +8,7 @@ final class SimulatedEdge {
     let process: SimulatedProcess
     /// Nil while it is down.
     private(set) var running: EdgeService?
-    private let seeds: [MemberAddress]
+    private var seeds: [MemberAddress]
     private let identity: NodeIdentity
 
     init(_ world: World, number: Int, jurisdiction: String, seeds: [MemberAddress]) {
@@ -37,6 +37,14 @@ final class SimulatedEdge {
             running = service
             incarnation.loop.start(service) { $0.start() }
         }
+    }
+
+    /// Gives it another cluster's members, which takes a restart.
+    func point(at seeds: [MemberAddress]) {
+        self.seeds = seeds
+        guard running != nil else { return }
+        crash(.kill)
+        restart()
     }
 
     func crash(_ kind: CrashKind) {

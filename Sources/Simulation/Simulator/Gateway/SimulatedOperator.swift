@@ -10,13 +10,22 @@ struct SimulatedOperator {
     var pauseMax = Duration.seconds(2)
     private var world: World { gateway.world }
 
-    /// Runs the world until something is done; three minutes without that break P3.
-    func wait(_ what: String, _ isDone: () throws -> Bool) throws {
-        let end = world.elapsed + .seconds(180)
+    /// Runs the world until something is done; three calm minutes without that break P3.
+    ///
+    /// - Parameter why: the state at the timeout.
+    func wait(_ what: String, why: () throws -> String = { "" }, _ isDone: () throws -> Bool) throws
+    {
+        let end = gateway.calmTime + .seconds(180)
         var pause = Duration.milliseconds(200)
+        let (fiber, outer) = (world.fibers.current, world.fibers.current?.awaited)
+        fiber?.awaited = outer ?? what
+        defer { fiber?.awaited = outer }
         while try !isDone() {
-            guard world.elapsed < end else {
-                throw WorldFailure.violated("P3 no end of \(what)", elapsed: world.elapsed)
+            guard gateway.calmTime < end else {
+                let words = [what + (fiber.map { " in \($0.name)" } ?? ""), try why()]
+                throw WorldFailure.violated(
+                    "P3 no end of " + words.filter { !$0.isEmpty }.joined(separator: ": "),
+                    elapsed: world.elapsed)
             }
             try world.run(for: pause)
             pause = min(pause * 2, pauseMax)
@@ -33,8 +42,11 @@ struct SimulatedOperator {
         _ request: @escaping @Sendable (isolated Node) async throws -> [ClearingAnswer]
     ) throws -> [ClearingAnswer] {
         let box = AnswerBox()
-        try wait("an operator's request") {
-            begin { box.answers = try await request($0) }
+        try wait("an operator's request", why: { box.failure }) {
+            if box.answers != nil { return true }
+            begin {
+                do { box.answers = try await request($0) } catch { box.failure = "\(error)" }
+            }
             return try world.run(limit: world.elapsed + .seconds(1)) { box.answers != nil }
         }
         return box.answers ?? []
@@ -58,5 +70,6 @@ struct SimulatedOperator {
 // Proof: a world and all its loops run on one thread.
 private final class AnswerBox: @unchecked Sendable {
     var answers: [ClearingAnswer]?
+    var failure = "no answer"
     var backups: Set<String> = []
 }

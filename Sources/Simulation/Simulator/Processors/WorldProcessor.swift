@@ -41,12 +41,18 @@ final class WorldProcessor: @unchecked Sendable {
     private(set) var others: [(account: ProcessorAccount, credential: CredentialChange?)] = []
     private unowned let gateway: GatewayWorld
     private var host: ProcessorHost?
+    /// The lines that its control port was sent.
+    private(set) var told: [String] = []
+    /// Whether a fault may have dropped a notice.
+    private(set) var hasLostNotices = false
+    var isLive: Bool { account.isLive }
 
     init(
-        _ kind: ProcessorKind, payee: Payee, takesCardNumbers: Bool, isLive: Bool = false,
+        _ kind: ProcessorKind, name: String? = nil, payee: Payee, takesCardNumbers: Bool,
+        isLive: Bool = false,
         _ gateway: GatewayWorld
     ) throws {
-        let name = kind.rawValue
+        let name = name ?? kind.rawValue
         let merchant = payee == .merchant ? gateway.merchant : nil
         self.kind = kind
         self.gateway = gateway
@@ -61,7 +67,7 @@ final class WorldProcessor: @unchecked Sendable {
         ]
         if let connector = Self.connector(of: kind) {
             link = LinkOptions(
-                name: name, kind: name, connector, isLive: isLive,
+                name: name, kind: kind.rawValue, connector, isLive: isLive,
                 addresses: [.payments: HTTPURL("http://\(name):80")!])!
             credential = CredentialChange(
                 link: name, merchant: merchant, by: "operator", .set(kind.credential(of: account)))
@@ -83,6 +89,7 @@ final class WorldProcessor: @unchecked Sendable {
     ///
     /// - Parameter merchant: nil for an account in test mode that the gateway does not know.
     func addAccount(of merchant: MerchantID?) {
+        if let merchant, account(of: merchant) != nil { return }
         var other = merchant == nil ? kind.account : account
         let number = others.count + 2
         (other.name, other.apiKey) = ("Shop\(number)", other.apiKey + "\(number)")
@@ -126,17 +133,20 @@ final class WorldProcessor: @unchecked Sendable {
         )
     }
 
-    /// Also gives the cluster its credentials.
-    ///
-    /// - Parameter witness: of a Stripe or an Adyen.
     func start(_ witness: ProcessorWitness? = nil, seed: UInt64) throws {
+        boot(witness, seed: seed)
+        try giveCredentials()
+    }
+
+    /// - Parameter witness: of a Stripe or an Adyen.
+    func boot(_ witness: ProcessorWitness?, seed: UInt64) {
         process.start { [unowned self] incarnation in
             var options = ProcessorHost.Options(
                 id: link.name, address: SocketAddress(host: link.name, port: 80),
                 accounts: [account] + others.map(\.account), seed: seed)
             options.tick = tick
             let processor: any SimulatedProcessor =
-                switch (kind, witness) {
+                switch (kind, own == nil ? witness : nil) {
                 case (.stripe, let witness?): Witnessed<SimulatedStripe>(by: witness)
                 case (.adyen, let witness?): Witnessed<SimulatedAdyen>(by: witness)
                 default: own ?? kind.processor
@@ -151,6 +161,10 @@ final class WorldProcessor: @unchecked Sendable {
                     .start(for: host, every: .milliseconds(300))
             }
         }
+    }
+
+    /// Waits until the cluster has them.
+    func giveCredentials() throws {
         for case let change? in [credential] + others.map(\.credential) {
             _ = try SimulatedOperator(gateway: gateway).operate {
                 try await CredentialStore($0).change(change)
@@ -180,7 +194,10 @@ final class WorldProcessor: @unchecked Sendable {
     }
 
     /// Its journal is in its memory, so it only closes its port and its connections.
-    func takeDown() { perform { $0.stop() } }
+    func takeDown() {
+        hasLostNotices = true
+        perform { $0.stop() }
+    }
 
     func bringUp() {
         perform { [unowned self] host in
@@ -191,6 +208,8 @@ final class WorldProcessor: @unchecked Sendable {
 
     /// Performs a line of its control port.
     func tell(_ line: String) {
+        told.append(line)
+        if line.hasPrefix("notices never") { hasLostNotices = true }
         perform { [unowned self] host in
             do { try host.perform(line: line) } catch { process.halted("\(line): \(error)") }
         }
