@@ -112,6 +112,22 @@ package struct ConfigurationSection {
         return sections
     }
 
+    /// The list of mappings below a key, in which a word stands for `{name: word}`.
+    package func entries(_ key: String, named name: String, keys: [String]) throws(CommandFailure)
+        -> [ConfigurationSection]
+    {
+        var sections: [ConfigurationSection] = []
+        for (index, item) in try items(key).enumerated() {
+            var short = Yams.Node.Mapping([(Yams.Node(name), item)])
+            short.mark = item.mark
+            sections.append(
+                try ConfigurationSection(
+                    item.scalar == nil ? item : .mapping(short), file: file,
+                    path: "\(Self.join(path, key))[\(index)]", keys: keys, guide))
+        }
+        return sections
+    }
+
     /// The list of words below a key, each read by `read`.
     package func list<Value>(
         _ key: String, expecting what: String, _ read: (String) -> Value?
