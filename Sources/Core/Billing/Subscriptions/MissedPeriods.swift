@@ -35,6 +35,10 @@ struct MissedPeriods {
             for id in work.changed[counted...] { byteCount += work.latest(id)?.encoded.count ?? 0 }
             counted = work.changed.count
         }
+        // Its end stops the invoices that it lists, and `Timers` lists new ones only afterwards.
+        for one: Invoice in work.changedRecords() where one.subscription == found.id {
+            subscription.invoices.set(one.id, isListed: true)
+        }
         return subscription
     }
 
