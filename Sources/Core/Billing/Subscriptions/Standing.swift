@@ -71,6 +71,13 @@ struct Standing {
         switch isLast ? try work.settings().lastResort : .leavePastDue {
         case .leavePastDue: work.put(subscription)
         case .cancel:
+            // After an outage the last retry can overtake renewals. Their invoices stay drafts.
+            if MissedPeriods.exist(in: subscription, at: work.now) {
+                let listed: [Invoice] = try work.all(subscription.invoices.map(\.stem))
+                if !listed.contains(where: isSpared) {
+                    subscription = try MissedPeriods(work: work).bill(subscription, upTo: work.now)
+                }
+            }
             try ending.end(subscription, at: work.now, reason: "payment_failed", sparing: isSpared)
         case .markUnpaid:
             subscription.status = .unpaid
