@@ -72,8 +72,8 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
         "adjustments attempts books card-files changes chart decisions filings merchant-list "
-        "payment payments payout-list payout-overview payouts retention rule-packs sanctions "
-        "settlement totals"
+        "payment payments payout-list payout-overview payouts replica retention rule-packs "
+        "sanctions settlement totals"
     )
     for change, status in [("settlement/charge", 401), ("cluster/drain", 200)]:
         assert read(cluster, f"/admin/plan?change={change}&id=a:1:1&note=x", {}).status == status

@@ -23,6 +23,18 @@ actor PaymentFinder: NodePart {
         await router.history(of: id).map { $0.map { .found($0) } ?? .missing } ?? .unknown
     }
 
+    /// Nil when this node's replicas cannot be made current.
+    func ownCopies(of ids: [PaymentID]) async -> [Payment]? {
+        guard await router.catchUp() else { return nil }
+        var found: [Payment] = []
+        for id in ids {
+            let shard = router.shards.shard(of: id.stem.slot)
+            guard shard.host.isReplica else { continue }
+            if let payment = await shard.replica.payment(id) { found.append(payment) }
+        }
+        return found
+    }
+
     /// The names of peers that together have this jurisdiction's shards without a replica here.
     ///
     /// - Parameter slot: limits it to one shard.

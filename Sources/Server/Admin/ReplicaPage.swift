@@ -1,4 +1,3 @@
-import Gateway
 import Node
 import Payments
 
@@ -6,21 +5,16 @@ import Payments
 /// Unlike `/admin/payments`, it reads no other rows, so its cost does not grow with the cluster.
 package struct ReplicaPage: Codable, Sendable {
     /// So many ids fit into the target of a signed request. Further ones are ignored.
-    package static let paymentCountMax = 20
+    package static let paymentCountMax = 100
 
-    /// Without those that do not exist.
-    package private(set) var payments: [PaymentRecord] = []
+    /// Without those that this node does not have.
+    package let payments: [PaymentRecord]
 
-    /// Nil where this node has no current replica of a payment's shard.
+    /// Nil when this node's replicas cannot be made current.
     init?(_ node: Node, _ parameters: [String: String]) async {
         let names = (parameters["payments"] ?? "").split(separator: ",")
-        for name in names.prefix(Self.paymentCountMax) {
-            guard let id = PaymentID(String(name)) else { continue }
-            switch await PaymentFinder(node).history(of: id) {
-            case .found(let recorded): payments.append(PaymentRecord(recorded.payment))
-            case .missing: continue
-            case .unknown: return nil
-            }
-        }
+        let ids = names.prefix(Self.paymentCountMax).compactMap { PaymentID(String($0)) }
+        guard let found = await PaymentFinder(node).ownCopies(of: ids) else { return nil }
+        payments = found.map { PaymentRecord($0) }
     }
 }
