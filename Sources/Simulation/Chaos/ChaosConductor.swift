@@ -58,11 +58,13 @@ public struct ChaosConductor: Sendable {
                 states[number] = .over(at: now)
             }
             guard case .waiting = states[number], isDue(step, now, view, traffic),
-                let disturbance = step.disturbance(in: view, seed: scenario.seed)
+                let disturbance = step.disturbance(
+                    in: view, seed: scenario.seed,
+                    link: scenario.cluster.place(ofLink: step.link) ?? 0)
             else { continue }
             directives.append(.begin(number, disturbance))
             states[number] =
-                step.fault.isMomentary
+                step.duration == .zero || step.isPermanent
                 ? .over(at: now) : .lasting(disturbance, until: now + step.duration)
         }
         if let reason = abortReason(now, traffic) {

@@ -16,6 +16,7 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case lostDisk = "lost-disk"
     case hsmUnplugged = "hsm-unplugged"
     case newAddresses = "new-addresses"
+    case remove, transfer
     case acquirerSilent = "acquirer-silent"
     case acquirerSlow = "acquirer-slow"
     case acquirerLate = "acquirer-late"
@@ -24,8 +25,14 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case acquirerRefusing = "acquirer-refusing"
     case acquirerHangingUp = "acquirer-hanging-up"
     case acquirerKilled = "acquirer-killed"
+    case acquirerCommand = "acquirer-command"
     case acquirerDark = "acquirer-dark"
     case acquirerStalling = "acquirer-stalling"
+    case acquirerDropping = "acquirer-dropping"
+    case acquirerTruncating = "acquirer-truncating"
+    case acquirerUnknownStatus = "acquirer-unknown-status"
+    case acquirerOtherAmount = "acquirer-other-amount"
+    case acquirer401 = "acquirer-401"
     case acquirer429 = "acquirer-429"
     case acquirer500 = "acquirer-500"
     case acquirer502 = "acquirer-502"
@@ -36,7 +43,7 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case noticesNever = "notices-never"
     case webhooksFailing = "webhooks-failing"
     case webhooksHanging = "webhooks-hanging"
-    case spike
+    case spike, lull
     case retryStorm = "retry-storm"
     case split, backup, restore
     case keyRotation = "key-rotation"
@@ -45,6 +52,11 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case edgeCutOff = "edge-cut-off"
     case devicesOffline = "devices-offline"
     case devicesTwice = "devices-twice"
+    case archiveDown = "archive-down"
+    case archiveFaulty = "archive-faulty"
+    case keyringDown = "keyring-down"
+    case foldersFaulty = "folders-faulty"
+    case bankKilled = "bank-killed"
 }
 
 /// Where a scenario runs.
@@ -55,6 +67,8 @@ public enum ChaosBackend: String, CaseIterable, Sendable {
     case proxy
     /// Real processes, each in a network namespace of its own; faults meet IP packets. As root.
     case host
+    /// An operator's cluster, with the operator's commands as faults.
+    case deployed
 }
 
 extension ChaosFault {
@@ -63,6 +77,8 @@ extension ChaosFault {
         case nodes, connections, acquirer, clients, edges, devices
         /// Work that an operator orders, and that has to end whatever else breaks.
         case operators
+        /// The archive, the folders of settlement files, and the bank.
+        case backOffice
     }
 
     /// What `by` says.
@@ -77,6 +93,7 @@ extension ChaosFault {
         case factor(example: String)
         /// Kilobytes a second.
         case rate(example: String)
+        case text(example: String)
     }
 
     public var subject: Subject {
@@ -86,18 +103,20 @@ extension ChaosFault {
             .connections
         case .kill, .stop, .pause, .restart, .powerLoss, .clockJump, .diskFull, .diskStall,
             .syncFailure, .bitFlip, .lostDisk, .newAddresses, .upgrade, .clockDrift, .diskSlow,
-            .stateBitFlip, .hsmUnplugged:
+            .stateBitFlip, .hsmUnplugged, .remove, .transfer:
             .nodes
         case .acquirerSilent, .acquirerSlow, .acquirerLate, .acquirerTwice, .acquirerDeclining,
             .acquirerRefusing, .acquirerHangingUp, .acquirerKilled, .acquirerDark,
             .acquirerStalling, .acquirer429, .acquirer500, .acquirer502, .acquirer503,
-            .noticesEarly,
-            .noticesLate, .noticesTwice, .noticesNever:
+            .acquirerDropping, .acquirerTruncating, .acquirerUnknownStatus, .acquirerOtherAmount,
+            .acquirer401, .acquirerCommand, .noticesEarly, .noticesLate, .noticesTwice,
+            .noticesNever:
             .acquirer
-        case .webhooksFailing, .webhooksHanging, .spike, .retryStorm: .clients
+        case .webhooksFailing, .webhooksHanging, .spike, .lull, .retryStorm: .clients
         case .split, .backup, .restore, .keyRotation, .dayEnd: .operators
         case .edgeKilled, .edgeCutOff: .edges
         case .devicesOffline, .devicesTwice: .devices
+        case .archiveDown, .archiveFaulty, .keyringDown, .foldersFaulty, .bankKilled: .backOffice
         }
     }
 
@@ -113,41 +132,40 @@ extension ChaosFault {
         case .acquirerLate, .acquirerStalling, .noticesLate: .duration(example: "15s")
         case .spike, .retryStorm: .factor(example: "5x")
         case .restore: .duration(example: "5s")
-        case .partition, .reset, .kill, .stop, .pause, .restart, .powerLoss, .diskFull, .diskStall,
-            .syncFailure, .bitFlip, .lostDisk, .newAddresses, .acquirerSilent, .acquirerTwice,
-            .acquirerDeclining, .acquirerRefusing, .acquirerHangingUp, .acquirerKilled,
-            .webhooksFailing, .webhooksHanging, .upgrade, .stateBitFlip, .hsmUnplugged,
-            .acquirerDark, .acquirer429, .acquirer500, .acquirer502, .acquirer503, .noticesEarly,
-            .noticesTwice,
-            .noticesNever, .split, .backup, .keyRotation, .dayEnd, .edgeKilled, .edgeCutOff,
-            .devicesOffline, .devicesTwice:
-            .nothing
+        case .dayEnd: .duration(example: "30d")
+        case .acquirerCommand: .text(example: "late advice 9000 count 2")
+        default: .nothing
         }
     }
 
     /// Whether it is over at once; others last for as long as `for` says.
     public var isMomentary: Bool {
-        subject == .operators
+        subject == .operators || [.remove, .transfer, .acquirerCommand].contains(self)
             || [.reset, .clockJump, .syncFailure, .restart, .upgrade, .newAddresses].contains(self)
     }
 
     /// Whether the node is down meanwhile, so that nothing else can be done to it.
     public var endsProcess: Bool {
         destroysData
-            || [.kill, .stop, .restart, .upgrade, .powerLoss, .newAddresses, .syncFailure]
+            || [.kill, .stop, .restart, .upgrade, .powerLoss, .newAddresses, .syncFailure, .remove]
                 .contains(self)
     }
 
     /// Whether the node needs its peers to get its data back.
     public var destroysData: Bool { [.bitFlip, .stateBitFlip, .lostDisk].contains(self) }
 
-    /// Whether only Stripe and Adyen have it.
+    /// Whether only processors over HTTPS have it.
     public var needsProcessor: Bool {
         [
             .acquirerDark, .acquirerStalling, .acquirer429, .acquirer500, .acquirer502,
-            .acquirer503,
+            .acquirer503, .acquirer401, .acquirerTruncating, .acquirerUnknownStatus,
+            .acquirerOtherAmount,
             .noticesEarly, .noticesLate, .noticesTwice, .noticesNever,
         ].contains(self)
+    }
+
+    private var isVirtual: Bool {
+        subject == .backOffice || [.remove, .transfer, .lull, .acquirerCommand].contains(self)
     }
 
     /// Why a back-end cannot do it; nil where it can.
@@ -157,6 +175,7 @@ extension ChaosFault {
             "this back-end carries streams, from which TCP has removed all copies"
         case (.upgrade, .proxy), (.upgrade, .host):
             "it needs the program of the first release, which make upgrade RELEASE=0.1.0 plays"
+        case (_, .proxy) where isVirtual, (_, .host) where isVirtual: "it runs in virtual time"
         default: nil
         }
     }
@@ -218,11 +237,25 @@ extension ChaosFault {
         case .backup: "makes a full backup"
         case .restore: "destroys all nodes, and opens a copy from an archive that may lag"
         case .keyRotation: "replaces the data key, and reseals everything"
-        case .dayEnd: "moves the test clock by a day, so that a settlement file is read"
+        case .dayEnd: "moves the test clock by a day or more, so that settlements are read"
         case .edgeKilled: "ends the first edge as kill -9 does, and starts it again afterwards"
         case .edgeCutOff: "lets nothing pass between the first edge and the members"
         case .devicesOffline: "takes the devices' network: they sell on, and upload afterwards"
         case .devicesTwice: "has the devices upload each batch at two nodes at once"
+        case .remove: "removes the node from the cluster: it comes back as a new member"
+        case .transfer: "has the node lead the shop's shard"
+        case .acquirerDropping: "has the acquirer hang up before it processes an authorization"
+        case .acquirerTruncating: "has the processor act, and cut its answer short"
+        case .acquirerUnknownStatus: "has the processor answer with an unknown status"
+        case .acquirerOtherAmount: "has the processor answer with another amount"
+        case .acquirer401: "has the processor reject the gateway's key"
+        case .archiveDown: "has the archive answer nothing"
+        case .archiveFaulty: "has some calls to the archive fail"
+        case .foldersFaulty: "loses, cuts and doubles the files of acquirers and the bank"
+        case .keyringDown: "has the destination of the keyring's copies answer nothing"
+        case .lull: "has the clients of the workload contention rest, so that links fall quiet"
+        case .acquirerCommand: "sends a line to the acquirer's control port"
+        case .bankKilled: "ends the bank's process, and starts it again afterwards"
         }
     }
 }

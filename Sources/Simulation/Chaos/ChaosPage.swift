@@ -38,7 +38,8 @@ extension ChaosVerdict {
         <section>
         <h2>Promises</h2>
         <ul class="checks">
-        \(promises.map { check($0.isKept, Markup.text($0.promise)) }.joined(separator: "\n"))
+        \(promises.map(item).joined(separator: "\n"))
+        \(idleWorkloads.map { remark("the workload \($0) did nothing") }.joined())
         \(figures.map { figure in
             check(
                 figure.isKept,
@@ -60,7 +61,10 @@ extension ChaosVerdict {
 
     /// The availability and the slowest answers, in a few words.
     public var headline: String {
-        guard let availability, let p99Milliseconds else { return "no request was answered" }
+        guard let availability, let p99Milliseconds else {
+            return requests == 0 && payments > 0
+                ? "\(payments) payments" : "no request was answered"
+        }
         return "\(ChaosText.figure(availability, .served)) served within a second, "
             + "p99 \(p99Milliseconds) ms"
     }
@@ -74,6 +78,15 @@ extension ChaosVerdict {
         }
         return "<section class=\"alarm\">\n\(items.joined(separator: "\n"))\n</section>"
     }
+
+    private func item(_ promise: Promise) -> String {
+        guard promise.isKept, let reason = promise.notChecked else {
+            return check(promise.isKept, Markup.text(promise.promise))
+        }
+        return remark("not checked: \(promise.promise): \(reason)")
+    }
+
+    private func remark(_ text: String) -> String { "<li><span>–</span> \(Markup.text(text))</li>" }
 
     private func check(_ isKept: Bool, _ markup: String) -> String {
         "<li class=\"\(isKept ? "good" : "bad")\"><span>\(isKept ? "✓" : "✗")</span> \(markup)</li>"

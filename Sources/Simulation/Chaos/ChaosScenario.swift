@@ -1,32 +1,55 @@
 import Primitives
 
-/// A scenario: a cluster, its load, what breaks, and what has to hold.
-public struct ChaosScenario: Sendable {
+/// The plan of a run: a cluster, its load, what breaks, and what has to hold. A file, a mixed seed
+/// and a preset's seed each give one.
+public struct ChaosScenario: Hashable, Sendable {
     /// The file's name without its end.
-    public let name: String
+    public var name: String
     /// Where it is, if it was named by its path.
     public var path: String?
     /// What breaks, in a sentence.
-    public let about: String
+    public var about: String
     /// What should happen, in a sentence or two.
-    public let expect: String
-    public let cluster: ChaosCluster
-    public let load: ChaosLoad
-    public let steps: [ChaosStep]
-    public let hypothesis: [ChaosExpectation]
-    public let aborts: [ChaosAbort]
+    public var expect = "Every invariant holds, and everything settles."
+    public var cluster: ChaosCluster
+    public var load: ChaosLoad
+    public var steps: [ChaosStep]
+    public var hypothesis: [ChaosExpectation] = []
+    public var aborts: [ChaosAbort] = []
     /// How long after the end of a step requests may be slow or unanswered.
-    public let recovery: Duration
+    public var recovery = Duration.seconds(3600)
     public var seed: UInt64
+    /// Names of counts that have to occur, so that a regression cannot go stale.
+    public var cases: [String] = []
+
+    /// A plan that bounds no figure: only the invariants have to hold.
+    public init(
+        name: String, seed: UInt64, cluster: ChaosCluster, load: ChaosLoad, steps: [ChaosStep] = []
+    ) {
+        (self.name, self.seed, about) = (name, seed, "Seed \(seed) of \(name).")
+        (self.cluster, self.load, self.steps) = (cluster, load, [])
+        for step in steps { add(step) }
+    }
+
+    /// Appends a step, and names it if it has no name.
+    public mutating func add(_ step: ChaosStep) {
+        var step = step
+        if step.name.isEmpty { step.name = "s\(steps.count + 1)" }
+        steps.append(step)
+    }
+
+    public func has(workload kind: WorkloadKind) -> Bool {
+        load.workloads.contains { $0.kind == kind }
+    }
 
     /// A `recovery` as long as the load could never be missed, and so is no figure of the verdict.
-    var boundsRecovery: Bool { recovery < load.duration }
+    var boundsRecovery: Bool { recovery < load.duration && load.paymentsInTenSeconds > 0 }
 
     public func has(_ fault: ChaosFault) -> Bool { steps.contains { $0.fault == fault } }
 }
 
 /// The machines of a scenario.
-public struct ChaosCluster: Sendable {
+public struct ChaosCluster: Hashable, Sendable {
     public struct Place: Hashable, Sendable {
         public let region: String
         /// Empty where the scenario names none.
@@ -46,17 +69,27 @@ public struct ChaosCluster: Sendable {
     }
 
     /// The `kind` of a link.
-    public enum AcquirerKind: String, Sendable {
+    public enum AcquirerKind: String, CaseIterable, Sendable {
         case iso8583, stripe, adyen, pix, paystack, sepa
 
         public var takesCards: Bool { [.iso8583, .stripe, .adyen].contains(self) }
     }
 
     /// One for each node.
-    public let places: [Place]
-    public let roundTrips: [RoundTrip]
-    /// In the order in which payments try them. Faults meet the first.
-    public let acquirers: [AcquirerKind]
+    public var places: [Place]
+    public var roundTrips: [RoundTrip]
+    /// In the order in which payments try them. Faults meet the first, unless a step names another.
+    public var links: [LinkPlan]
+    /// At the founding; nil for two.
+    public var shardCount: Int?
+    /// The first nodes found the cluster, and the others join later; nil for all.
+    public var founderCount: Int?
+    /// Of `PlanOption.ofCluster`.
+    public var options: PlanOptions = [:]
+    /// Of `PlanOption.ofBounds`.
+    public var bounds: PlanOptions = [:]
+    /// An operator's node files and routing policy.
+    public var files: ChaosFiles?
     /// The nodes' `cluster.replicas` and `cluster.replace_after`; nil for their defaults.
     public var replicaCount: Int?
     public var replaceAfter: Duration?
@@ -68,11 +101,44 @@ public struct ChaosCluster: Sendable {
     ) {
         self.places = places
         self.roundTrips = roundTrips
-        self.acquirers = acquirers
+        links = acquirers.map { LinkPlan($0) }
     }
 
-    /// Whether payments go to Stripe or Adyen.
-    public var hasProcessors: Bool { acquirers != [.iso8583] }
+    /// The nodes take the regions `region1`, `region2` and so on in turn.
+    ///
+    /// - Parameter regionCount: nil for a region each.
+    public init(
+        nodeCount: Int, regionCount: Int? = nil, shardCount: Int? = nil,
+        links: [LinkPlan] = [LinkPlan(.iso8583)]
+    ) {
+        places = (0..<nodeCount).map { Place(region: "region\($0 % (regionCount ?? .max) + 1)") }
+        (roundTrips, self.links, self.shardCount) = ([], links, shardCount)
+    }
+
+    public var acquirers: [AcquirerKind] { links.map(\.kind) }
+
+    /// The place of a step's link in `links`; nil for an unknown name.
+    public func place(ofLink name: String?) -> Int? {
+        links.firstIndex { name == nil || $0.name == name }
+    }
+
+    /// Draws a round trip for each pair of regions.
+    public mutating func spreadOut(milliseconds: ClosedRange<Int>, _ dice: inout PlanDice) {
+        let regions = Set(places.map(\.region)).sorted()
+        roundTrips = regions.enumerated().flatMap { place, second in
+            regions[..<place].map {
+                RoundTrip(first: $0, second: second, duration: dice.milliseconds(milliseconds))
+            }
+        }
+    }
+
+    /// Appends a link, unless there is one of its name.
+    public mutating func add(_ link: LinkPlan) {
+        if !links.contains(where: { $0.name == link.name }) { links.append(link) }
+    }
+
+    /// Whether a link leads to another counterpart than an ISO 8583 host.
+    public var hasProcessors: Bool { links.contains { $0.kind != .iso8583 } }
 
     public var machines: [ChaosMachine] { places.indices.map { .node($0) } + [.acquirer] }
 
@@ -92,7 +158,7 @@ public struct ChaosCluster: Sendable {
 }
 
 /// The customers of a scenario. They come whether others are served or not.
-public struct ChaosLoad: Sendable {
+public struct ChaosLoad: Hashable, Sendable {
     /// New payments in ten seconds.
     public var paymentsInTenSeconds = 50
     public var duration = Duration.seconds(30)
@@ -109,6 +175,17 @@ public struct ChaosLoad: Sendable {
     public var deviceCount = 0
     /// The shop's daily subscriptions, which all renew at each `day-end`.
     public var subscriptionCount = 0
+    /// They may outlast `duration`.
+    public var workloads: [WorkloadPlan] = []
+
+    public init() {}
+
+    /// Only these workloads: no other customers, and no server for events.
+    public init(_ workloads: [WorkloadPlan], duration: Duration = .seconds(5)) {
+        (self.workloads, self.duration) = (workloads, duration)
+        (paymentsInTenSeconds, hasWebhooks) = (0, false)
+        merchantCount = workloads.map(\.merchant).max() ?? 1
+    }
 }
 
 /// The operations of a load, in per cent; nil for the usual share.
@@ -138,8 +215,8 @@ public enum ChaosCondition: String, CaseIterable, Sendable {
 }
 
 /// One thing that breaks.
-public struct ChaosStep: Sendable {
-    public enum Start: Sendable {
+public struct ChaosStep: Hashable, Sendable {
+    public enum Start: Hashable, Sendable {
         /// Since the first customer.
         case at(Duration)
         /// After the end of an earlier step.
@@ -157,18 +234,49 @@ public struct ChaosStep: Sendable {
         case `in`
     }
 
-    public let name: String
-    public let fault: ChaosFault
-    public let target: ChaosTarget
+    /// The messages that a fault of the acquirer meets.
+    public enum Messages: String, CaseIterable, Sendable {
+        case all, authorization, advice, reversal
+    }
+
+    /// The duration of `for: ever`: longer than any run.
+    public static let forever = Duration.seconds(3650 * 86_400)
+
+    public var name: String
+    public var fault: ChaosFault
+    public var target: ChaosTarget
     /// The other side of connections.
-    public let from: ChaosTarget
-    public let direction: Direction
-    public let amount: ChaosAmount?
-    public let start: Start
-    /// Zero for a momentary fault.
-    public let duration: Duration
-    /// In the scenario's file.
-    public let line: Int
+    public var from: ChaosTarget
+    public var direction: Direction
+    public var amount: ChaosAmount?
+    public var start: Start
+    /// Zero for a momentary fault, and for one that only its `count` ends.
+    public var duration: Duration
+    /// The name of the link whose counterpart is "the acquirer"; nil for the first.
+    public var link: String?
+    /// Nil for those that the fault usually meets.
+    public var messages: Messages?
+    /// The number of messages after which a fault of the acquirer ends.
+    public var count: Int?
+    /// The response code of `acquirer-declining` or `acquirer-refusing`.
+    public var code: String?
+    /// In the scenario's file; 0 without one.
+    public var line = 0
+
+    public init(
+        _ fault: ChaosFault, name: String = "", target: ChaosTarget? = nil,
+        from: ChaosTarget = .rest, direction: Direction = .both, by amount: ChaosAmount? = nil,
+        start: Start, for duration: Duration = .zero, link: String? = nil,
+        messages: Messages? = nil, count: Int? = nil, code: String? = nil
+    ) {
+        (self.name, self.fault, self.from, self.direction) = (name, fault, from, direction)
+        self.target = target ?? (fault.subject == .acquirer ? .acquirer : .rest)
+        (self.amount, self.start, self.duration) = (amount, start, duration)
+        (self.link, self.messages, self.count, self.code) = (link, messages, count, code)
+    }
+
+    /// Whether it never heals.
+    public var isPermanent: Bool { duration == Self.forever }
 }
 
 /// The value of `by`.
@@ -178,6 +286,7 @@ public enum ChaosAmount: Hashable, Sendable {
     case percent(Int)
     case factor(Int)
     case kilobytesPerSecond(Int)
+    case text(String)
 }
 
 /// A figure of the load, measured over a phase.
@@ -212,7 +321,7 @@ public struct ChaosBound: Hashable, Sendable {
 }
 
 /// A part of the steady state.
-public struct ChaosExpectation: Sendable {
+public struct ChaosExpectation: Hashable, Sendable {
     public enum Phase: String, CaseIterable, Sendable {
         /// Until the first fault.
         case before
@@ -230,7 +339,7 @@ public struct ChaosExpectation: Sendable {
 }
 
 /// Ends the run, and every fault, when a figure stays out of its bound for so long.
-public struct ChaosAbort: Sendable {
+public struct ChaosAbort: Hashable, Sendable {
     public let probe: ChaosProbe
     public let bound: ChaosBound
     public let patience: Duration
@@ -239,8 +348,6 @@ public struct ChaosAbort: Sendable {
 extension ChaosScenario {
     /// Simulated disks are in memory, with every replica's journal and state.
     private static let simulatedMegabytesMax = 50
-    /// Each sale of a simulated restore has a higher amount, and must fit the offline limit.
-    private static let restoredSaleCountMax = 240
 
     /// Why a back-end cannot play it, with the line of the file; nil where it can.
     public func obstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
@@ -248,44 +355,48 @@ extension ChaosScenario {
             guard let reason = step.fault.obstacle(on: backend) else { continue }
             return ("\(step.fault.rawValue) is not possible here: \(reason)", step.line)
         }
-        if let reason = restoreObstacle(on: backend) { return reason }
-        if backend != .simulated, cluster.acquirers.count > 1 {
-            return ("a second acquirer is not possible here: this back-end starts one", nil)
-        }
-        if backend != .simulated, cluster.edgeCount > 0 || load.deviceCount > 0 {
-            return ("edges and devices are not possible here: they run in virtual time", nil)
-        }
-        guard backend == .simulated, load.storedMegabytes > Self.simulatedMegabytesMax else {
-            return nil
-        }
+        guard backend == .simulated else { return realObstacle(on: backend) }
+        guard load.storedMegabytes > Self.simulatedMegabytesMax else { return nil }
         return ("load.stored is at most \(Self.simulatedMegabytesMax)MB in virtual time", nil)
     }
 
-    private func restoreObstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
-        let restores = steps.filter { $0.fault == .restore }
-        guard backend == .simulated else {
-            return restores.first { $0.amount != nil || cluster.hasProcessors }.map {
-                ("a restore with a lag or a processor runs only in virtual time", $0.line)
-            }
+    private func realObstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
+        if backend != .deployed, cluster.links.count > 1 {
+            return ("a second acquirer is not possible here: this back-end starts one", nil)
         }
-        guard let line = restores.first?.line else { return nil }
-        let known: [ChaosFault] = [.restore, .acquirerKilled, .devicesOffline, .devicesTwice]
-        if let other = steps.first(where: { !known.contains($0.fault) }) {
-            return ("\(other.fault.rawValue) cannot join a restore in virtual time", other.line)
+        if cluster.edgeCount > 0 || load.deviceCount > 0 {
+            return ("edges and devices are not possible here: they run in virtual time", nil)
         }
-        let keys = [
-            ("cluster.round_trips", !cluster.roundTrips.isEmpty),
-            ("cluster.replace_after", cluster.replaceAfter != nil),
-            ("cluster.edges", cluster.edgeCount > 0), ("load.mix", load.mix != ChaosMix()),
-            ("load.merchants", load.merchantCount > 1), ("load.retries", load.retryCount != nil),
-            ("load.stored", load.storedMegabytes > 0),
+        let keys: [(String, Bool)] = [
+            ("load.workloads", !load.workloads.isEmpty), ("cases", !cases.isEmpty),
+            ("load.rate: 0/s", load.paymentsInTenSeconds == 0),
+            ("cluster.files", cluster.files != nil), ("cluster.bounds", cluster.bounds != [:]),
+            ("cluster.shards", cluster.shardCount != nil),
+            ("cluster.founders", cluster.founderCount != nil),
+            ("cluster.\(cluster.options.names.first ?? "")", cluster.options != [:]),
+            ("a link with options", cluster.links.contains { $0.options != [:] }),
         ]
         if let (key, _) = keys.first(where: \.1) {
-            return ("a restore in virtual time does not support \(key)", line)
+            return ("\(key) runs only in virtual time", nil)
         }
-        let rate = load.paymentsInTenSeconds + 10 * load.deviceCount
-        let most = Self.restoredSaleCountMax
-        guard rate * Int(load.duration.wholeMilliseconds) > most * 10_000 else { return nil }
-        return ("a restore in virtual time takes up to \(most) sales, with those of devices", line)
+        for step in steps {
+            guard let part = virtualPart(of: step) else { continue }
+            return ("\(part) runs only in virtual time", step.line)
+        }
+        return nil
+    }
+
+    private func virtualPart(of step: ChaosStep) -> String? {
+        if step.isPermanent { return "for: ever" }
+        if step.count != nil { return "count" }
+        if [.restore, .dayEnd].contains(step.fault), step.amount != nil || cluster.hasProcessors {
+            return "a \(step.fault.rawValue) with by, or with a processor,"
+        }
+        if step.fault == .restore, load.hasWebhooks || load.subscriptionCount > 0 {
+            return "a restore with load.webhooks or load.subscriptions"
+        }
+        let others = steps.filter { $0.fault.subject == .acquirer && $0.name != step.name }
+        return step.fault.subject == .acquirer && others.contains(where: step.overlaps)
+            ? "more than one fault of the acquirer at a time" : nil
     }
 }

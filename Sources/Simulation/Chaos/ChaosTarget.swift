@@ -66,6 +66,19 @@ public enum ChaosTarget: Hashable, Sendable {
     }
 }
 
+extension ChaosTarget {
+    /// As a file spells it.
+    var text: String {
+        switch self {
+        case .node(let number): "node \(number)"
+        case .region(let name): "region \(name)"
+        case .zone(let name): "zone \(name)"
+        case .share(let percent): "\(percent)% of nodes"
+        default: Self.words.first { ChaosTarget($0) == self } ?? ""
+        }
+    }
+}
+
 extension ChaosTarget: CustomStringConvertible {
     public var description: String {
         switch self {

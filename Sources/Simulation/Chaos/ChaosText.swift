@@ -7,6 +7,7 @@ public enum ChaosText {
         if milliseconds == 0 { return "0 s" }
         if milliseconds % 1000 != 0 { return "\(milliseconds) ms" }
         let seconds = milliseconds / 1000
+        if seconds % 86_400 == 0 { return "\(seconds / 86_400) d" }
         if seconds % 3600 == 0 { return "\(seconds / 3600) h" }
         return seconds % 60 == 0 ? "\(seconds / 60) min" : "\(seconds) s"
     }
@@ -34,6 +35,7 @@ public enum ChaosText {
         case .percent(let percent): "\(percent) %"
         case .factor(let factor): "\(factor) times"
         case .kilobytesPerSecond(let rate): "\(rate) KB/s"
+        case .text(let text): "\"\(text)\""
         }
     }
 }
@@ -84,11 +86,17 @@ extension ChaosStep {
                 " between \(target) and \(from)"
                     + (direction == .both
                         ? "" : ", \(direction == .out ? "from" : "towards") the first only")
-            case .acquirer, .clients, .operators, .edges, .devices: ""
+            case .acquirer, .clients, .operators, .edges, .devices, .backOffice: ""
             }
         let measure = amount.map { " by \(ChaosText.amount($0))" } ?? ""
-        let time = fault.isMomentary ? "" : " for \(ChaosText.time(duration))"
-        return "\(moment): \(fault.rawValue)\(whom)\(measure)\(time). It \(fault.summary)."
+        let time =
+            duration == .zero ? "" : " for \(isPermanent ? "ever" : ChaosText.time(duration))"
+        let details: [String?] = [
+            link.map { ", at \($0)" }, messages.map { ", messages: \($0)" },
+            code.map { ", code \($0)" }, count.map { ", up to \($0) times" },
+        ]
+        return "\(moment): \(fault.rawValue)\(whom)\(measure)\(time)"
+            + "\(details.compactMap { $0 }.joined()). It \(fault.summary)."
     }
 }
 
@@ -104,13 +112,10 @@ extension ChaosScenario {
                 + "\(ChaosText.time(load.duration)), each confirmed, and captured, refunded or "
                 + "canceled later.",
         ]
-        if cluster.hasProcessors {
-            let names = cluster.acquirers.filter(\.takesCards).map(\.rawValue)
-            lines.append("Payments go to \(names.joined(separator: ", and fall back to ")).")
+        if cluster.links != [LinkPlan(.iso8583)] {
+            lines.append("The links are \(cluster.links.map(\.name).joined(separator: ", ")).")
         }
-        for kind in cluster.acquirers where !kind.takesCards {
-            lines.append("A third of the customers pay by \(kind.rawValue).")
-        }
+        lines += cluster.files?.notes ?? []
         if cluster.edgeCount > 0 {
             lines.append("Every request passes an edge; the cluster has \(cluster.edgeCount).")
         }
@@ -118,6 +123,7 @@ extension ChaosScenario {
         lines += steps.map { "  \($0.words)" }
         lines += ["", "What has to hold, beside every promise about money:"]
         lines += hypothesis.map { "  \($0.words)" }
+        lines += cases.map { "  the case \($0) occurs" }
         if boundsRecovery {
             lines.append(
                 "  customers are served again \(ChaosText.time(recovery)) after the "
@@ -150,5 +156,8 @@ extension ChaosLoad {
                 ? "At each day's end the shop renews subscriptions: \(subscriptionCount)." : nil,
         ]
         return sentences.compactMap { $0 }
+            + workloads.map {
+                "Merchant \($0.merchant), \($0.kind.rawValue): \($0.kind.spec.about)."
+            }
     }
 }

@@ -8,7 +8,9 @@ extension ChaosVerdict {
 
     private var suite: String {
         var cases = promises.map {
-            testCase($0.promise, $0.isKept ? nil : $0.details.joined(separator: "\n"))
+            testCase(
+                $0.promise, $0.isKept ? nil : $0.details.joined(separator: "\n"),
+                skipped: $0.notChecked)
         }
         cases += figures.map {
             testCase($0.what, $0.isKept ? nil : $0.finding)
@@ -25,8 +27,11 @@ extension ChaosVerdict {
             + "failures=\"\(failed)\">\n\(cases.joined(separator: "\n"))\n</testsuite>"
     }
 
-    private func testCase(_ name: String, _ failure: String?) -> String {
+    private func testCase(_ name: String, _ failure: String?, skipped: String? = nil) -> String {
         let head = "<testcase classname=\"\(Markup.text(scenario))\" name=\"\(Markup.text(name))\""
+        if failure == nil, let skipped {
+            return head + "><skipped message=\"\(Markup.text(skipped))\"/></testcase>"
+        }
         guard let failure else { return head + "/>" }
         return head + "><failure>\(Markup.text(failure))</failure></testcase>"
     }

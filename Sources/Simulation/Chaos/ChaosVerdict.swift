@@ -32,27 +32,37 @@ public struct ChaosObservation: Sendable {
     public var removal: (took: Duration, leftovers: [String])?
     /// The time of the whole run on its back-end's clock, with start and checks.
     public var duration = Duration.zero
+    /// How often each case occurred, in the workloads, the operations and the checks.
+    public var counts: [String: Int] = [:]
+    /// The names of workloads that did nothing.
+    public var idleWorkloads: [String] = []
+    /// Promises that the back-end could not check: each begins with its number, and says why.
+    public var unchecked: [String] = []
+    /// Equal for equal runs in virtual time.
+    public var traceHash: UInt64 = 0
 
     public init() {}
 }
 
 /// The verdict on a run, for people and machines.
-public struct ChaosVerdict: Encodable, Sendable {
-    public struct Promise: Encodable, Sendable {
+public struct ChaosVerdict: Codable, Sendable {
+    public struct Promise: Codable, Sendable {
         public let promise: String
         public let isKept: Bool
         /// What breaks it.
         public let details: [String]
+        /// The reason why the back-end could not check it, or a part of it.
+        public var notChecked: String?
     }
 
-    public struct Figure: Encodable, Sendable {
+    public struct Figure: Codable, Sendable {
         public let what: String
         /// Nil where nothing was measured, which keeps no bound.
         public let value: String?
         public let isKept: Bool
     }
 
-    public struct Step: Encodable, Sendable {
+    public struct Step: Codable, Sendable {
         public let name: String
         public let fault: String
         public let words: String
@@ -67,7 +77,7 @@ public struct ChaosVerdict: Encodable, Sendable {
     }
 
     /// A second of the load.
-    public struct Second: Encodable, Sendable {
+    public struct Second: Codable, Sendable {
         public let requests: Int
         public let prompt: Int
         /// The customers that came, and those of them that were served.
@@ -79,12 +89,12 @@ public struct ChaosVerdict: Encodable, Sendable {
         public let p99Milliseconds: Int?
     }
 
-    public struct Leader: Encodable, Sendable {
+    public struct Leader: Codable, Sendable {
         public let node: String
         public let sinceMilliseconds: Int64
     }
 
-    public struct Breaker: Encodable, Sendable {
+    public struct Breaker: Codable, Sendable {
         public let isOpen: Bool
         public let sinceMilliseconds: Int64
     }
@@ -112,6 +122,10 @@ public struct ChaosVerdict: Encodable, Sendable {
     public let leaders: [Leader]
     public let breakers: [Breaker]
     public let seconds: [Second]
+    /// How often each case occurred.
+    public let counts: [String: Int]
+    /// The workloads that did nothing, and so prove nothing.
+    public let idleWorkloads: [String]
     /// The command that plays the same again.
     public let replay: String
 
@@ -150,8 +164,9 @@ public struct ChaosVerdict: Encodable, Sendable {
             Breaker(isOpen: $0.isOpen, sinceMilliseconds: $0.at.wholeMilliseconds)
         }
         self.replay = replay
-        let promises = Self.promises(seen.violations)
-        let figures = Self.figures(scenario, seen)
+        (counts, idleWorkloads) = (seen.counts, seen.idleWorkloads)
+        let promises = Self.promises(seen.violations, unchecked: seen.unchecked)
+        let figures = Self.figures(scenario, on: backend, seen)
         let steps = scenario.steps.enumerated().map { number, step in
             Step(step, seen.steps[number], seen.traffic)
         }
@@ -167,12 +182,15 @@ public struct ChaosVerdict: Encodable, Sendable {
             && steps.allSatisfy { $0.evidence != nil }
     }
 
-    private static func promises(_ violations: [String]) -> [Promise] {
+    private static func promises(_ violations: [String], unchecked: [String]) -> [Promise] {
         var rest = violations
         var promises = promiseNames.map { number, name in
             let broken = violations.filter { $0.hasPrefix(number) }
             rest.removeAll { $0.hasPrefix(number) }
-            return Promise(promise: name, isKept: broken.isEmpty, details: broken)
+            let reasons = unchecked.filter { $0.hasPrefix(number) }.map { $0.dropFirst(3) }
+            return Promise(
+                promise: name, isKept: broken.isEmpty, details: broken,
+                notChecked: reasons.isEmpty ? nil : reasons.joined(separator: "; "))
         }
         if !rest.isEmpty {
             promises.append(
@@ -184,7 +202,7 @@ public struct ChaosVerdict: Encodable, Sendable {
     // MARK: Figures
 
     private static func figures(
-        _ scenario: ChaosScenario, _ seen: ChaosObservation
+        _ scenario: ChaosScenario, on backend: ChaosBackend, _ seen: ChaosObservation
     ) -> [Figure] {
         let phases = Phases(scenario, seen)
         var figures = scenario.hypothesis.map { expectation in
@@ -199,7 +217,8 @@ public struct ChaosVerdict: Encodable, Sendable {
         }
         for (number, step) in scenario.steps.enumerated() where scenario.boundsRecovery {
             guard let record = seen.steps[number] else { continue }
-            let end = record.ended ?? record.begun
+            // Customers have to be served again although a permanent fault stays.
+            let end = step.isPermanent ? record.begun : record.ended ?? record.begun
             // Slow answers after the beginning of a later step are that step's.
             let next = seen.steps.values.map(\.begun).filter { $0 > end && $0 < phases.end }.min()
             if let next, !seen.traffic.hasRequests(from: end, until: next) { continue }
@@ -215,7 +234,14 @@ public struct ChaosVerdict: Encodable, Sendable {
                     value: isKnown ? ChaosText.time(took) : nil,
                     isKept: isKnown && took <= scenario.recovery))
         }
-        if let (took, leftovers) = seen.removal {
+        for name in scenario.cases {
+            let count = seen.counts[name] ?? 0
+            figures.append(
+                Figure(
+                    what: "the case \(name) occurs", value: "seen \(count) times", isKept: count > 0
+                ))
+        }
+        if let (took, leftovers) = seen.removal, backend != .deployed {
             figures.append(
                 Figure(
                     what: "the abort removes every fault within 1 s",

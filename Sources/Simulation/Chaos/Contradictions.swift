@@ -41,18 +41,26 @@ extension ChaosTarget {
 }
 
 extension ChaosStep {
+    /// False also where only the run can tell.
+    func overlaps(_ other: ChaosStep) -> Bool {
+        guard case .at(let begin) = start, case .at(let otherBegin) = other.start else {
+            return false
+        }
+        return begin == otherBegin
+            || begin < otherBegin + other.duration && otherBegin < begin + duration
+    }
+
     /// Whether both cannot happen to one machine at the same time, and would.
     func excludes(_ other: ChaosStep, in cluster: ChaosCluster) -> Bool {
         let subject = fault.subject
         guard subject == other.fault.subject,
-            // The acquirer has one fault at a time.
-            subject == .acquirer || fault == other.fault || fault.endsProcess
+            cluster.place(ofLink: link) == cluster.place(ofLink: other.link),
+            fault == other.fault || fault.endsProcess
                 || other.fault.endsProcess,
-            case .at(let begin) = start, case .at(let otherBegin) = other.start,
-            begin < otherBegin + other.duration || begin == otherBegin,
-            otherBegin < begin + duration || begin == otherBegin
+            overlaps(other)
         else { return false }
-        guard subject != .clients, subject != .acquirer else { return true }
+        if subject == .acquirer { return duration > .zero && messages == other.messages }
+        guard subject != .clients else { return true }
         guard let own = target.fixedNodes(in: cluster),
             let others = other.target.fixedNodes(in: cluster)
         else { return target == other.target && from == other.from }
@@ -69,59 +77,113 @@ extension ChaosCluster {
 }
 
 extension ChaosFault {
+    /// Whether a number of the acquirer's messages can end it.
+    var isCountable: Bool { subject == .acquirer && self != .acquirerKilled && !isMomentary }
+}
+
+extension ChaosStep {
+    var meetsLink: Bool { target == .acquirer || from == .acquirer }
+
     /// Why it cannot happen in this scenario; nil where it can.
-    func contradiction(
-        _ target: ChaosTarget, _ cluster: ChaosCluster, _ load: ChaosLoad
-    ) -> (what: String, remedy: String)? {
-        if [.webhooksFailing, .webhooksHanging].contains(self), !load.hasWebhooks {
-            return ("the shop takes no webhooks", "remove load.webhooks")
-        }
-        if self == .restore, load.hasWebhooks {
-            return ("a copy's events have other numbers", "write load.webhooks: false")
-        }
-        if self == .restore, cluster.places.count == 1 {
-            return ("restore needs a cluster with an id", "name three nodes or more")
-        }
-        if self == .restore, load.deviceCount > 0, !cluster.acquirers.allSatisfy(\.takesCards) {
-            return ("devices sell only by card, in dollars", "remove load.devices")
-        }
-        if subject == .edges, cluster.edgeCount == 0 {
-            return ("the cluster has no edges", "write cluster.edges: 2")
-        }
-        if subject == .devices, load.deviceCount == 0 {
-            return ("the shop has no devices", "write load.devices: 2")
-        }
-        if self == .newAddresses, cluster.edgeCount > 0 {
-            return ("the edges' files have the old addresses", "remove cluster.edges")
-        }
-        if self == .upgrade, cluster.edgeCount > 0 || load.deviceCount > 0 {
-            return (
-                "the first version has no edges or devices", "remove cluster.edges and load.devices"
-            )
-        }
-        if self == .upgrade || self == .restore, load.subscriptionCount > 0 {
-            return ("subscriptions cannot join \(rawValue)", "remove load.subscriptions")
-        }
-        if needsProcessor, !cluster.hasProcessors {
-            return ("an ISO 8583 host has no \(rawValue)", "write cluster.acquirers: [adyen]")
-        }
-        if [.acquirerTwice, .acquirerRefusing, .upgrade, .dayEnd].contains(self),
-            cluster.hasProcessors
-        {
-            return ("\(rawValue) needs an ISO 8583 host", "remove cluster.acquirers")
-        }
-        if destroysData || self == .newAddresses, cluster.places.count == 1 {
-            return ("\(rawValue) needs a node with peers", "name three nodes or more")
-        }
+    func refusal(_ cluster: ChaosCluster, _ load: ChaosLoad) -> PlanRefusal? {
+        let name = fault.rawValue
         let isOne =
             target.fixedNodes(in: cluster)?.count == 1
             || [.anyNode, .leader, .follower, .topologyLeader, .linkOwner].contains(target)
-        if self == .lostDisk, !isOne {
-            return ("disks are replaced one at a time", "name one node, such as follower")
+        let needsPeers = fault.destroysData || [.newAddresses, .remove, .transfer].contains(fault)
+        let hasDevices = load.deviceCount > 0 || load.workloads.contains { $0.kind == .devices }
+        let rules: [(isBroken: Bool, what: String, remedy: String)] = [
+            (
+                [.webhooksFailing, .webhooksHanging].contains(fault) && !load.hasWebhooks,
+                "the shop takes no webhooks", "remove load.webhooks"
+            ),
+            (
+                [.spike, .retryStorm].contains(fault) && load.paymentsInTenSeconds == 0,
+                "no customers come", "raise load.rate"
+            ),
+            (
+                fault == .restore && cluster.places.count == 1,
+                "restore needs a cluster with an id", "name three nodes or more"
+            ),
+            (
+                fault.subject == .edges && cluster.edgeCount == 0, "the cluster has no edges",
+                "write cluster.edges: 2"
+            ),
+            (
+                fault.subject == .devices && !hasDevices, "the shop has no devices",
+                "write load.devices: 2"
+            ),
+            (
+                needsPeers && cluster.places.count < (fault == .transfer ? 2 : 3),
+                "\(name) needs a node with peers", "name three nodes or more"
+            ),
+            (
+                [.lostDisk, .remove, .transfer].contains(fault) && !isOne,
+                "\(name) meets nodes one at a time", "name one node, such as follower"
+            ),
+            (
+                fault == .upgrade && target != .everyNode, "all nodes begin with the first version",
+                "write target: every node"
+            ),
+        ]
+        if let rule = rules.first(where: \.isBroken) {
+            return PlanRefusal(rule.what, remedy: rule.remedy)
         }
-        if self == .upgrade, target != .everyNode {
-            return ("all nodes begin with the first version", "write target: every node")
+        guard meetsLink, let place = cluster.place(ofLink: link) else { return nil }
+        return refusal(at: cluster.links[place].kind)
+    }
+
+    private func refusal(at kind: ChaosCluster.AcquirerKind) -> PlanRefusal? {
+        let what: String
+        switch kind {
+        case .sepa: what = "the bank for debits takes files, and no calls"
+        case .iso8583 where fault.needsProcessor: what = "an ISO 8583 host has no \(fault.rawValue)"
+        case _ where kind != .iso8583 && fault == .acquirerTwice:
+            what = "\(fault.rawValue) needs an ISO 8583 host"
+        default: return nil
         }
-        return nil
+        return PlanRefusal(what, remedy: "name another of cluster.acquirers as the step's link")
+    }
+}
+
+extension ChaosScenario {
+    /// Set where customers, devices or subscribers have no link for their cards.
+    var customerRefusal: PlanRefusal? {
+        guard load.paymentsInTenSeconds + load.deviceCount + load.subscriptionCount > 0,
+            !cluster.links.contains(where: { $0.takesCardNumbers && !$0.isLive })
+        else { return nil }
+        return PlanRefusal(
+            "the load needs one acquirer for cards, with card numbers in test mode",
+            remedy: "add iso8583, stripe or adyen to cluster.acquirers")
+    }
+
+    var versionRefusal: PlanRefusal? {
+        guard let version = cluster.options.number("version") else { return nil }
+        guard has(.upgrade) else {
+            return PlanRefusal("no step upgrades it", remedy: "add a step with fault: upgrade")
+        }
+        guard version < 25,
+            cluster.hasProcessors || cluster.edgeCount + load.storedMegabytes > 0 || has(.restore)
+        else { return nil }
+        return PlanRefusal(
+            "processors, edges, restores and stored data need version 25", remedy: "leave it out")
+    }
+
+    func refusal(of workload: WorkloadPlan) -> PlanRefusal? {
+        guard workload.merchant <= load.merchantCount else {
+            return PlanRefusal(
+                "there is no merchant \(workload.merchant)", remedy: "raise load.merchants")
+        }
+        guard load.workloads.count(where: { $0.name == workload.name }) == 1 else {
+            return PlanRefusal(
+                "merchant \(workload.merchant) has \(workload.kind.rawValue) twice",
+                remedy: "name another merchant, or raise the size of one")
+        }
+        return workload.kind.spec.refusal(workload, self)
+    }
+
+    /// Whether every part of the load has what it needs.
+    var suitsLoad: Bool {
+        customerRefusal == nil && load.workloads.allSatisfy { refusal(of: $0) == nil }
     }
 }

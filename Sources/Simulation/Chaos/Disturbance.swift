@@ -3,13 +3,19 @@ import Primitives
 /// A machine of a scenario. Nodes count from 0.
 public enum ChaosMachine: Hashable, Sendable, Comparable {
     case node(Int)
+    /// The counterpart of the first link.
     case acquirer
+    /// That of a later link, by its place in `cluster.acquirers`.
+    case counterpart(Int)
+
+    public init(link: Int) { self = link == 0 ? .acquirer : .counterpart(link) }
 
     /// As logs name it.
     public var name: String {
         switch self {
         case .node(let number): "node\(number + 1)"
         case .acquirer: "acquirer"
+        case .counterpart(let place): "acquirer\(place + 1)"
         }
     }
 }
@@ -36,6 +42,27 @@ public struct Disturbance: Hashable, Sendable {
     public let ways: [ChaosWay]
     public let amount: ChaosAmount?
     public let duration: Duration
+    /// The place of "the acquirer" in `cluster.acquirers`.
+    public let link: Int
+    public let messages: ChaosStep.Messages?
+    public let count: Int?
+    public let code: String?
+
+    public init(
+        fault: ChaosFault, nodes: [Int] = [], ways: [ChaosWay] = [], amount: ChaosAmount? = nil,
+        duration: Duration = .zero, link: Int = 0, messages: ChaosStep.Messages? = nil,
+        count: Int? = nil, code: String? = nil
+    ) {
+        (self.fault, self.nodes, self.ways, self.amount) = (fault, nodes, ways, amount)
+        (self.duration, self.link, self.messages) = (duration, link, messages)
+        (self.count, self.code) = (count, code)
+    }
+
+    /// Whether it never heals.
+    public var isPermanent: Bool { duration == ChaosStep.forever }
+
+    /// The days of a `day-end`.
+    public var dayCount: Int { max(1, Int(time.wholeMilliseconds / 86_400_000)) }
 
     /// The amount of a fault that is measured in time.
     public var time: Duration { if case .time(let time)? = amount { time } else { .zero } }
@@ -46,7 +73,9 @@ public struct Disturbance: Hashable, Sendable {
         if fault.subject == .operators { return "cluster" }
         if fault.subject == .edges { return "edge1" }
         if fault.subject == .devices { return "devices" }
-        guard !ways.isEmpty else { return fault.subject == .acquirer ? "acquirer" : "customers" }
+        if fault.subject == .backOffice { return "back office" }
+        if fault.subject == .acquirer { return ChaosMachine(link: link).name }
+        guard !ways.isEmpty else { return "customers" }
         var pairs: [String] = []
         for way in ways {
             let isBoth = ways.contains(way.back)
@@ -59,7 +88,7 @@ public struct Disturbance: Hashable, Sendable {
 
 extension SeededRandom {
     /// Numbers of its own for each name, so that a new step does not shift those of others.
-    fileprivate init(seed: UInt64, of name: String) {
+    init(seed: UInt64, of name: String) {
         var random = SeededRandom(seed: seed)
         for byte in name.utf8 { random = SeededRandom(seed: random.next() ^ UInt64(byte)) }
         self = random
@@ -68,7 +97,7 @@ extension SeededRandom {
 
 extension ChaosStep {
     /// The fault at this moment; nil while no machine fits its target.
-    func disturbance(in view: ClusterView, seed: UInt64) -> Disturbance? {
+    public func disturbance(in view: ClusterView, seed: UInt64, link: Int = 0) -> Disturbance? {
         var random = SeededRandom(seed: seed, of: name)
         var nodes: [Int] = []
         var ways: [ChaosWay] = []
@@ -77,19 +106,20 @@ extension ChaosStep {
             nodes = target.nodes(in: view, &random)
             guard !nodes.isEmpty else { return nil }
         case .connections:
-            ways = self.ways(in: view, &random)
+            ways = self.ways(in: view, link: link, &random)
             guard !ways.isEmpty else { return nil }
-        case .acquirer, .clients, .operators, .edges, .devices: break
+        case .acquirer, .clients, .operators, .edges, .devices, .backOffice: break
         }
         return Disturbance(
-            fault: fault, nodes: nodes, ways: ways, amount: amount, duration: duration)
+            fault: fault, nodes: nodes, ways: ways, amount: amount, duration: duration, link: link,
+            messages: messages, count: count, code: code)
     }
 
-    private func ways(in view: ClusterView, _ random: inout SeededRandom) -> [ChaosWay] {
+    private func ways(in view: ClusterView, link: Int, _ random: inout SeededRandom) -> [ChaosWay] {
         if target.isShape { return target.ways(among: view.places.count, &random) }
         func machines(_ target: ChaosTarget) -> [ChaosMachine] {
             target == .acquirer
-                ? [.acquirer] : target.nodes(in: view, &random).map { .node($0) }
+                ? [ChaosMachine(link: link)] : target.nodes(in: view, &random).map { .node($0) }
         }
         let near = machines(target)
         let far =
@@ -120,27 +150,34 @@ extension Disturbance {
     /// The line of the acquirer's control port that begins it; nil for other faults than those of
     /// its answers.
     public var acquirerCommand: String? {
+        if fault == .acquirerCommand, case .text(let line)? = amount { return line }
+        let (all, sales) = (messages ?? .all, messages ?? .authorization)
         let command: String? =
             switch fault {
-            case .acquirerSilent: "silence authorization"
-            case .acquirerSlow: "delay all \(time.wholeMilliseconds)"
-            case .acquirerLate: "late authorization \(time.wholeMilliseconds)"
-            case .acquirerTwice: "duplicate all"
-            case .acquirerDeclining: "decline 05"
-            case .acquirerRefusing: "refuse advice 96"
-            case .acquirerHangingUp: "disconnect after authorization"
-            case .acquirerDark: "dark all"
-            case .acquirerStalling: "stall authorization \(time.wholeMilliseconds)"
-            case .acquirer429: "429 all"
-            case .acquirer500: "500 all"
-            case .acquirer502: "502 all"
-            case .acquirer503: "503 all"
-            case .noticesEarly: "notices early all"
-            case .noticesLate: "notices late all \(time.wholeMilliseconds)"
-            case .noticesTwice: "notices twice all"
-            case .noticesNever: "notices never all"
+            case .acquirerSilent: "silence \(sales)"
+            case .acquirerSlow: "delay \(all) \(time.wholeMilliseconds)"
+            case .acquirerLate: "late \(sales) \(time.wholeMilliseconds)"
+            case .acquirerTwice: "duplicate \(all)"
+            case .acquirerDeclining: "decline \(code ?? "05")"
+            case .acquirerRefusing: "refuse \(messages ?? .advice) \(code ?? "96")"
+            case .acquirerHangingUp: "disconnect after \(sales)"
+            case .acquirerDark: "dark \(all)"
+            case .acquirerStalling: "stall \(sales) \(time.wholeMilliseconds)"
+            case .acquirerDropping: "disconnect before \(sales)"
+            case .acquirerTruncating: "cut \(all)"
+            case .acquirerUnknownStatus: "unknown-status \(sales)"
+            case .acquirerOtherAmount: "other-amount \(sales)"
+            case .acquirer401: "401 \(all)"
+            case .acquirer429: "429 \(all)"
+            case .acquirer500: "500 \(all)"
+            case .acquirer502: "502 \(all)"
+            case .acquirer503: "503 \(all)"
+            case .noticesEarly: "notices early \(all)"
+            case .noticesLate: "notices late \(all) \(time.wholeMilliseconds)"
+            case .noticesTwice: "notices twice \(all)"
+            case .noticesNever: "notices never \(all)"
             default: nil
             }
-        return command.map { "\($0) count \(Self.messageCount)" }
+        return command.map { "\($0) count \(count ?? Self.messageCount)" }
     }
 }

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let billing = WorkloadSpec(about: "subscriptions renew and change")
+}

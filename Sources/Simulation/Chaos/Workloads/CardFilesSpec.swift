@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let cardFiles = WorkloadSpec(about: "cards are imported and exported")
+}

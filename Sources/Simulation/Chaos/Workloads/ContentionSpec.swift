@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let contention = WorkloadSpec(about: "clients and rivals act on the same payments")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let devices = WorkloadSpec(about: "devices sell offline")
+}

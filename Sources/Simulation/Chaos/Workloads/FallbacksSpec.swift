@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let fallbacks = WorkloadSpec(about: "payments fall back between links")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let growth = WorkloadSpec(about: "shards split under payments")
+}

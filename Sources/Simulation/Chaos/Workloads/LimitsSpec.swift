@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let limits = WorkloadSpec(about: "records and backlogs at their limits")
+}

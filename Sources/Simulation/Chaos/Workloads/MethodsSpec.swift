@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let methods = WorkloadSpec(about: "payers send money by regional methods")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let money = WorkloadSpec(about: "sales, refunds, disputes and payouts over days")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let move = WorkloadSpec(about: "subscriptions move in from Stripe")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let records = WorkloadSpec(about: "commands race for the same records")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let refusals = WorkloadSpec(about: "issuers and banks refuse renewals")
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let releases = WorkloadSpec(about: "a blue-green release")
+}

@@ -1,0 +1,59 @@
+/// The circumstances that the workload `retries` can give its own restore.
+public enum RestoreCase: String, CaseIterable, Sendable {
+    case toBackup = "to_backup"
+    case toMoment = "to_moment"
+    case secondRestore = "second_restore"
+    /// The log's last object is cut short.
+    case archiveCut = "archive_cut"
+    case archiveFailing = "archive_failing"
+    /// The archive has a deferred payment and a payout, and lacks their cancels.
+    case lostCancels = "lost_cancels"
+    /// A payer pays a canceled Pix, and the original returns that, all ahead of its archive.
+    case returnedCredit = "returned_credit"
+    case originalReturned = "original_returned"
+    case returnedDuringAdoption = "original_returned_during_adoption"
+    /// The original returns while the archive is down.
+    case unreadMark = "unread_mark"
+    case leaderKilled = "leader_killed"
+    case counterpartsDark = "counterparts_dark"
+    case darkAtOpening = "dark_at_opening"
+    case faultyFiles = "files_cut_and_doubled"
+    case fileResent = "file_resent"
+    case deviceReplayed = "device_replayed_in_window"
+}
+
+extension WorkloadSpec {
+    static let retries = WorkloadSpec(
+        about: "two shops and a till repeat their orders; aimed, they lose their cluster",
+        options: [
+            PlanOption(
+                "with", .words(RestoreCase.allCases.map(\.rawValue)),
+                "the circumstances of the aimed restore")
+        ], sizeMax: 20,
+        refusal: { workload, plan in
+            let (links, cases) = (plan.cluster.links, workload.options.words("with"))
+            if !links.contains(where: \.takesTestCards) {
+                return PlanRefusal(
+                    "no link takes every merchant's test cards",
+                    remedy: "add iso8583 to cluster.acquirers")
+            }
+            if !cases.isEmpty, !workload.isAimed {
+                return PlanRefusal("with describes an aimed restore", remedy: "write aimed: true")
+            }
+            let hasPix = links.contains { $0.kind == .pix && !$0.options.flag("archive_first") }
+            return hasPix || !cases.contains(RestoreCase.returnedCredit.rawValue)
+                ? nil
+                : PlanRefusal(
+                    "returned_credit needs a Pix bank that does not wait for the archive",
+                    remedy: "add pix to cluster.acquirers")
+        })
+}
+
+extension ChaosScenario {
+    /// The shops that join the customers of a restore, unless the plan names its own workloads.
+    /// Their amounts tell each order in a counterpart's books, so that a double charge shows.
+    public var impliedRetries: WorkloadPlan? {
+        has(.restore) && load.workloads.isEmpty && cluster.links.contains(where: \.takesTestCards)
+            ? WorkloadPlan(.retries, size: 3) : nil
+    }
+}

@@ -1,0 +1,3 @@
+extension WorkloadSpec {
+    static let savedCards = WorkloadSpec(about: "cards stay at processors")
+}
