@@ -13,6 +13,7 @@ package struct ChaosCommand: ParsableCommand {
               sunny chaos explain leader-killed
               sunny chaos run leader-killed
               sunny chaos run --all --junit chaos.xml
+              sunny chaos search --for 10m
 
             A scenario lists faults, their times, and the invariants (promises) that must hold. \
             docs/operate/chaos.md explains how to write one.
@@ -21,6 +22,8 @@ package struct ChaosCommand: ParsableCommand {
             ChaosListCommand.self, ChaosExplainCommand.self, ChaosRunCommand.self,
             ChaosReplayCommand.self, ChaosPreviewCommand.self, ChaosAbortCommand.self,
             ChaosShopCommand.self, ChaosRandomCommand.self, ChaosGuardCommand.self,
+            ChaosSearchCommand.self, ChaosShrinkCommand.self, ChaosTrialCommand.self,
+            ChaosDeployedCommand.self, ChaosUndoCommand.self,
         ])
 
     package init() {}
@@ -32,6 +35,9 @@ struct ChaosListCommand: ParsableCommand {
 
     @Flag(help: "List the faults instead.")
     var faults = false
+
+    @Flag(help: "List the workloads, and the options of workloads, clusters and links.")
+    var workloads = false
 
     @Flag(help: "List the faults that a shop can inject into a test-mode request.")
     var shop = false
@@ -49,6 +55,7 @@ struct ChaosListCommand: ParsableCommand {
 
     func run() throws {
         guard !map else { return tellMap() }
+        guard !workloads else { return tellWorkloads() }
         let lines =
             shop
             ? OrderedFault.allCases.map {
@@ -62,6 +69,22 @@ struct ChaosListCommand: ParsableCommand {
         var table = TextTable(faults || shop ? "FAULT" : "SCENARIO", "WHAT IT DOES")
         for line in lines { table.add(line.name, line.about) }
         output.tell(lines, table.text)
+    }
+
+    private func tellWorkloads() {
+        func lines(_ owner: String, _ options: [PlanOption]) -> [Line] {
+            options.map {
+                Line(name: "\(owner).\($0.name)", about: "\($0.about) (\($0.expectation))")
+            }
+        }
+        var all = WorkloadKind.allCases.flatMap {
+            [Line(name: $0.rawValue, about: $0.spec.about)] + lines($0.rawValue, $0.spec.options)
+        }
+        all += lines("cluster", PlanOption.ofCluster) + lines("cluster.bounds", PlanOption.ofBounds)
+        all += lines("link", PlanOption.ofLink) + lines("iso8583", PlanOption.ofHost)
+        var table = TextTable("NAME", "MEANING")
+        for line in all { table.add(line.name, line.about) }
+        output.tell(all, table.text)
     }
 
     private func tellMap() {

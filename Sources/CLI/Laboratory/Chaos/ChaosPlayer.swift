@@ -1,3 +1,4 @@
+import Admin
 import Chaos
 import CommandKit
 import ConfigText
@@ -18,6 +19,8 @@ struct ChaosPlayer: Sendable {
     var metricsFile: String?
     /// Also where no person waits.
     var showsProgress = false
+    /// Whether scenarios come with several seeds.
+    var hasSeeds = false
 
     private typealias Progress = @Sendable (Duration, String) -> Void
 
@@ -45,11 +48,10 @@ struct ChaosPlayer: Sendable {
         let jobs = jobs ?? (backend == .simulated ? 2 : 1)
         let verdicts = try scenarios.mapSideBySide(jobs: jobs) { scenario -> ChaosVerdict? in
             guard !Self.isInterrupted.load(ordering: .relaxed) else { return nil }
-            let seen =
-                try backend == .simulated
-                ? simulate(scenario, progress) : playWithProcesses(scenario, progress)
-            let verdict = ChaosVerdict(scenario, on: backend, seen, replay: replay(of: scenario))
-            output.tellProgress(verdict.summary)
+            let verdict = try judge(scenario, progress)
+            output.tellProgress(
+                verdict.summary(titled: scenario.name + (hasSeeds ? ", seed \(scenario.seed)" : ""))
+            )
             return verdict
         }
         let played = verdicts.compactMap { $0 }
@@ -61,6 +63,26 @@ struct ChaosPlayer: Sendable {
         return played
     }
 
+    private func judge(_ scenario: ChaosScenario, _ progress: @escaping Progress) throws
+        -> ChaosVerdict
+    {
+        var seen = ChaosObservation()
+        if backend != .simulated {
+            seen = try playWithProcesses(scenario, progress)
+        } else if hasSeeds {
+            // Each run leaves the tasks of its killed nodes in memory, and a trap would end all.
+            let child = ChildProcess.run(
+                Program.own, arguments(of: scenario) + ["--output", "json"])
+            let verdicts = JSON.decode([ChaosVerdict].self, Array((child?.output ?? "").utf8))
+            if let verdict = verdicts?.first { return verdict }
+            seen.violations = ["its process ended with \(child?.code ?? -1)"]
+        } else {
+            seen = try simulate(scenario, progress)
+        }
+        let words = (["sunny"] + arguments(of: scenario)).map(Self.shellWord)
+        return ChaosVerdict(scenario, on: backend, seen, replay: words.joined(separator: " "))
+    }
+
     /// Refuses a scenario that cannot be played here, before anything is started.
     private func check(_ scenario: ChaosScenario) throws(CommandFailure) {
         for step in scenario.steps {
@@ -70,7 +92,7 @@ struct ChaosPlayer: Sendable {
                 remedy: "change the step or --may-touch, or play it without --dir")
         }
         guard let (reason, line) = scenario.obstacle(on: backend) else { return }
-        let other = ChaosBackend.allCases.first { scenario.obstacle(on: $0) == nil }
+        let other = ChaosBackend.local.first { scenario.obstacle(on: $0) == nil }
         throw CommandFailure(
             .usage, reason, at: scenario.name + (line.map { ", line \($0)" } ?? ""),
             remedy: other.map { "use another back-end: --backend \($0.rawValue)" }
@@ -138,17 +160,16 @@ struct ChaosPlayer: Sendable {
         return seen
     }
 
-    private func replay(of scenario: ChaosScenario) -> String {
+    /// Those of the command that plays it again.
+    private func arguments(of scenario: ChaosScenario) -> [String] {
         let stage =
             foreign?.arguments ?? (backend == .simulated ? [] : ["--backend", backend.rawValue])
-        let words =
-            ["sunny", "chaos", "run", scenario.path ?? scenario.name, "--seed", "\(scenario.seed)"]
+        return ["chaos", "run", scenario.path ?? scenario.name, "--seed", "\(scenario.seed)"]
             + stage + options + (oldRelease.map { ["--old-release", $0] } ?? [])
-        return words.map(Self.shellWord).joined(separator: " ")
     }
 
     /// A text as a shell takes it for one word.
-    private static func shellWord(_ text: String) -> String {
+    static func shellWord(_ text: String) -> String {
         let isPlain = text.allSatisfy {
             $0.isASCII && ($0.isLetter || $0.isNumber || "._/-,".contains($0))
         }
@@ -157,9 +178,11 @@ struct ChaosPlayer: Sendable {
 }
 
 extension ChaosVerdict {
+    var summary: String { summary(titled: scenario) }
+
     /// The verdict in a line, and below it what is wrong.
-    fileprivate var summary: String {
-        var lines = ["\(isPassed ? "passed" : "FAILED")  \(scenario): \(headline)"]
+    fileprivate func summary(titled title: String) -> String {
+        var lines = ["\(isPassed ? "passed" : "FAILED")  \(title): \(headline)"]
         if let abortReason { lines.append("  aborted: \(abortReason)") }
         if let removalMilliseconds {
             lines.append("  probes found every fault removed after \(removalMilliseconds) ms")
@@ -177,6 +200,10 @@ extension ChaosVerdict {
         for step in steps where step.evidence == nil {
             let outcome = step.beginMilliseconds == nil ? "never began" : "had no effect"
             lines.append("  \(step.name): \(step.fault) \(outcome)")
+        }
+        lines += idleWorkloads.map { "  the workload \($0) did nothing" }
+        lines += promises.compactMap { promise in
+            promise.notChecked.map { "  not checked: \(promise.promise): \($0)" }
         }
         if !isPassed { lines.append("  again: \(replay)") }
         return lines.joined(separator: "\n")

@@ -23,7 +23,7 @@ struct ChaosReportOption: ParsableArguments {
         if let page {
             for verdict in verdicts {
                 try Files.write(
-                    verdict.page, to: path(page, of: verdict, isOnly: verdicts.count == 1))
+                    verdict.page, to: path(page, of: verdict, among: verdicts))
             }
         }
         if let junit { try Files.write(ChaosVerdict.junit(verdicts), to: junit) }
@@ -35,10 +35,12 @@ struct ChaosReportOption: ParsableArguments {
     }
 
     /// With several scenarios each page has its scenario's name before the ending.
-    private func path(_ page: String, of verdict: ChaosVerdict, isOnly: Bool) -> String {
-        guard !isOnly else { return page }
+    private func path(_ page: String, of verdict: ChaosVerdict, among all: [ChaosVerdict]) -> String
+    {
+        guard all.count > 1 else { return page }
         let stem = page.hasSuffix(".html") ? String(page.dropLast(5)) : page
-        return "\(stem)-\(verdict.scenario).html"
+        let hasSeeds = all.contains { $0.scenario == verdict.scenario && $0.seed != verdict.seed }
+        return "\(stem)-\(verdict.scenario)\(hasSeeds ? "-\(verdict.seed)" : "").html"
     }
 }
 
@@ -49,7 +51,7 @@ struct ChaosRunCommand: ParsableCommand {
             EXAMPLE:
               sunny chaos run leader-killed --page report.html
               sunny chaos run --all --junit chaos.xml
-              sunny chaos run Chaos/mine.yaml --seed 7
+              sunny chaos run Chaos/mine.yaml --seeds 1..10
               sudo sunny chaos run minority-partitioned --backend host
               sunny chaos run follower-killed --dir /tmp/shop --may-touch eu-1,us-1,ap-1
 
@@ -65,6 +67,9 @@ struct ChaosRunCommand: ParsableCommand {
 
     @Option(help: "The random seed. It overrides the scenario's own seed.")
     var seed: UInt64?
+
+    @Option(help: "Run each scenario with each of these seeds: 1..10.", transform: SeedRange.read)
+    var seeds: ClosedRange<UInt64>?
 
     @Option(
         help: """
@@ -112,6 +117,14 @@ struct ChaosRunCommand: ParsableCommand {
                 || names.count == 1 && backend ?? .simulated == .simulated && running.dir == nil
         else { throw ValidationError("--metrics goes with one simulated scenario") }
         guard (1...64).contains(jobs ?? 1) else { throw ValidationError("--jobs takes 1 to 64") }
+        guard let seeds else { return }
+        guard seed == nil, !trace, metrics == nil else {
+            throw ValidationError("--seeds goes without --seed, --trace and --metrics")
+        }
+        // All verdicts are kept for the reports.
+        guard seeds.upperBound - seeds.lowerBound < 10_000 else {
+            throw ValidationError("--seeds takes up to 10000 seeds")
+        }
     }
 
     func run() throws {
@@ -125,8 +138,15 @@ struct ChaosRunCommand: ParsableCommand {
         let player = ChaosPlayer(
             output: reports.output, backend: backend ?? (foreign == nil ? .simulated : .proxy),
             options: scenarios.arguments, foreign: foreign, isTraced: trace, oldRelease: oldRelease,
-            metricsFile: metrics, showsProgress: progress)
-        try reports.report(try player.play(all ? player.possible(of: wanted) : wanted, jobs: jobs))
+            metricsFile: metrics, showsProgress: progress, hasSeeds: seeds != nil)
+        let runs = (all ? player.possible(of: wanted) : wanted).flatMap { scenario in
+            (seeds ?? scenario.seed...scenario.seed).map { seed in
+                var seeded = scenario
+                seeded.seed = seed
+                return seeded
+            }
+        }
+        try reports.report(try player.play(runs, jobs: jobs))
     }
 }
 
@@ -164,10 +184,25 @@ struct ChaosReplayCommand: ParsableCommand {
             return scenario
         }
         let backend = played.first.flatMap { ChaosBackend(rawValue: $0.backend) } ?? .simulated
+        guard backend != .deployed else {
+            throw CommandFailure(
+                .usage, "this run was against a deployed cluster", at: report,
+                remedy: "repeat it with the command that the report has as replay")
+        }
         let player = ChaosPlayer(
             output: reports.output, backend: backend, options: scenarios.arguments)
         try reports.report(try player.play(wanted, jobs: nil))
     }
 }
 
-extension ChaosBackend: ExpressibleByArgument {}
+extension ChaosBackend: ExpressibleByArgument {
+    /// A deployed cluster has a command of its own.
+    static let local = allCases.filter { $0 != .deployed }
+
+    public static var allValueStrings: [String] { local.map(\.rawValue) }
+
+    public init?(argument: String) {
+        guard let backend = Self.local.first(where: { $0.rawValue == argument }) else { return nil }
+        self = backend
+    }
+}

@@ -1,12 +1,12 @@
 import Admin
 import ArgumentParser
+import Chaos
 import CommandKit
-import Simulator
 
-/// A world of the simulator, under the name of its command.
+/// A preset of the simulator, under the name of its command.
 struct SeededWorld {
     let name: String
-    let run: (_ seed: UInt64, (@Sendable (String) -> Void)?) throws -> MoneyScenario.Verdict
+    let plan: (_ seed: UInt64) -> ChaosScenario
 
     /// The command and its flags, of which the name consists.
     var arguments: [String] { name.split(separator: " ").map(String.init) }
@@ -19,6 +19,9 @@ struct SeedPlayer: ParsableArguments {
     @Flag(help: "Print every step. Needs --seed.")
     var trace = false
 
+    @Flag(name: .customLong("print"), help: "Print the scenario of a seed, and do not run it.")
+    var prints = false
+
     @OptionGroup var output: OutputOption
 
     private struct Report: Codable {
@@ -30,6 +33,7 @@ struct SeedPlayer: ParsableArguments {
 
     func validate() throws {
         if trace, seeds.seed == nil { throw ValidationError("--trace goes with --seed S") }
+        if prints, seeds.seed == nil { throw ValidationError("--print goes with --seed S") }
     }
 
     /// The seeds of one process. The tasks of a killed node cannot be freed, and take megabytes.
@@ -70,21 +74,16 @@ struct SeedPlayer: ParsableArguments {
         for seed in range {
             report.seeds += 1
             if seed.isMultiple(of: 20) { Console.progress("seed \(seed)") }
-            var problems: [String]
-            do {
-                let verdict = try world.run(seed, trace ? show : nil)
-                report.counts.merge(verdict.counts, uniquingKeysWith: +)
-                problems = verdict.violations
-            } catch {
-                problems = ["\(error)"]
-            }
-            if !problems.isEmpty { note(problems, of: "\(seed)", &report) }
+            let outcome = PlanOutcome.play(world.plan(seed), onTraceLine: trace ? show : nil)
+            report.counts.merge(outcome.counts, uniquingKeysWith: +)
+            if !outcome.violations.isEmpty { note(outcome.violations, of: "\(seed)", &report) }
         }
         return report
     }
 
     func run(_ world: SeededWorld) throws {
         let range = try seeds.range()
+        if prints { return Console.print(ScenarioWriter.text(world.plan(range.lowerBound))) }
         let report =
             range.upperBound - range.lowerBound < Self.seedCountMax
             ? play(world, range) : playInChildren(world, range)

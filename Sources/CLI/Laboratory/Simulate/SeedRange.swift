@@ -17,7 +17,11 @@ struct SeedRange: ParsableArguments {
 
     func range() throws -> ClosedRange<UInt64> {
         if let seed { return seed...seed }
-        let parts = (seeds ?? "").split(separator: ".", omittingEmptySubsequences: true)
+        return try Self.read(seeds ?? "")
+    }
+
+    static func read(_ text: String) throws -> ClosedRange<UInt64> {
+        let parts = text.split(separator: ".", omittingEmptySubsequences: true)
         guard parts.count == 2, let first = UInt64(parts[0]), let last = UInt64(parts[1]),
             first <= last
         else { throw ValidationError("--seeds takes A..B, as in 1..200") }

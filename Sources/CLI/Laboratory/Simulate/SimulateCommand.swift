@@ -8,7 +8,7 @@ package struct SimulateCommand: ParsableCommand {
         abstract: LabCommand.simulate.abstract,
         discussion: """
             EXAMPLE:
-              sunny simulate gateway --seeds 1..200
+              sunny simulate all --seeds 1..200
               sunny simulate gateway --seed 42 --trace
               sunny simulate raft --seeds 1..1000
 
@@ -19,6 +19,7 @@ package struct SimulateCommand: ParsableCommand {
             held, 1 otherwise.
             """,
         subcommands: [
+            SimulateAllCommand.self,
             SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateProcessorsCommand.self,
             SimulateActsCommand.self, SimulateMethodsCommand.self, SimulateGrowthCommand.self,
             SimulateReleasesCommand.self, SimulateRecordsCommand.self, SimulateRaftCommand.self,
