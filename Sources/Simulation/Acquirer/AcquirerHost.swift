@@ -1,6 +1,6 @@
 public import BackOffice
 public import Environment
-import ISO8583
+package import ISO8583
 import Primitives
 
 /// The shell of the host: it listens, feeds the instance, commits to the journal, and then answers.
@@ -41,6 +41,10 @@ public actor AcquirerHost: LoopActor, ControlledHost {
     private var sessionCount: UInt64 = 0
     private var lateAnswerCount = 0
     package var controlPort: ControlPort<AcquirerHost>?
+    /// Declines the payers of one workload of a simulation, and spares the others.
+    package var declinesByAmount: [Int64: ResponseCode] = [:] {
+        didSet { instance.declinesByAmount = declinesByAmount }
+    }
 
     /// The next commit. Bounded by the connections' limits.
     private var batch = JournalBatch()
@@ -117,6 +121,7 @@ public actor AcquirerHost: LoopActor, ControlledHost {
             return .failure(.journal(error))
         }
         instance = AcquirerInstance(options: options.ofInstance, records: records)
+        instance.declinesByAmount = declinesByAmount
         do throws(NetworkError) {
             if let address = options.controlAddress {
                 controlPort = try ControlPort(host: self, on: address, of: network)
@@ -176,6 +181,17 @@ public actor AcquirerHost: LoopActor, ControlledHost {
         let (reply, directives) = instance.onCommand(command)
         for directive in directives { if directive == .closeAll { closeAllSessions() } }
         return reply
+    }
+
+    /// Ends the fault that this line of the control port has set, and no other.
+    package func endFault(_ line: String) {
+        if case .set(let fault)? = try? ControlCommand(line) { instance.control.end(fault) }
+    }
+
+    /// Whether the counted fault of this line is set, and has met nothing.
+    package func hasUnmetFault(_ line: String) -> Bool {
+        guard case .set(let fault)? = try? ControlCommand(line) else { return false }
+        return fault.remainingCount != nil && instance.control.faults.contains(fault)
     }
 
     package func perform(line: String) throws(ControlCommandError) -> ControlReply {

@@ -82,6 +82,21 @@ public final class AcquirerJournal: Sendable {
         }
     }
 
+    /// The merchant number (DE 42) under each reference, as a host's portal shows it.
+    package func merchantNumbers() throws(AcquirerJournalError) -> [String: String] {
+        let sql = """
+            SELECT rrn, merchant FROM messages JOIN particulars USING (sequence) WHERE rrn NOTNULL
+            """
+        do {
+            let pairs: [(String, String)] = try queue.read {
+                try Row.fetchAll($0, sql: sql).map { ($0[0], $0[1]) }
+            }
+            return Dictionary(pairs) { first, _ in first }
+        } catch {
+            throw AcquirerJournalError(error, during: "read the journal")
+        }
+    }
+
     /// Closes the file. The journal must not be used afterwards.
     public func close() throws(AcquirerJournalError) {
         do {

@@ -24,8 +24,13 @@ public struct ControlState: Hashable, Sendable {
 
     /// Sets a fault in place of the one of its kind and group.
     public mutating func set(_ fault: Fault) {
-        faults.removeAll { $0.kind == fault.kind && $0.group == fault.group }
+        end(fault)
         faults.append(fault)
+    }
+
+    /// Ends the fault of this kind and group.
+    mutating func end(_ fault: Fault) {
+        faults.removeAll { $0.kind == fault.kind && $0.group == fault.group }
     }
 
     /// Takes every fault away.

@@ -55,8 +55,12 @@ struct HostFaults {
     private(set) var all: [HostFault] = []
 
     mutating func set(_ fault: HostFault) {
-        all.removeAll { $0.name == fault.name && $0.group == fault.group }
+        end(fault)
         all.append(fault)
+    }
+
+    mutating func end(_ fault: HostFault) {
+        all.removeAll { $0.name == fault.name && $0.group == fault.group }
     }
 
     var isDark: Bool { all.contains { $0.name == .dark && $0.group == .all } }

@@ -164,6 +164,17 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     /// Sets the lead of the test clock, which never goes back.
     public func set(clockLead milliseconds: Int64) { clockLead = max(clockLead, milliseconds) }
 
+    /// Ends the fault that this line of the control port has set, and no other.
+    package func endFault(_ line: String) {
+        if case .set(let fault)? = try? HostCommand(line) { faults.end(fault) }
+    }
+
+    /// Whether the counted fault of this line is set, and has met nothing.
+    package func hasUnmetFault(_ line: String) -> Bool {
+        guard case .set(let fault)? = try? HostCommand(line) else { return false }
+        return fault.remainingCount != nil && faults.all.contains(fault)
+    }
+
     /// Performs a line of the control port.
     @discardableResult
     public func perform(line: String) throws(ControlCommandError) -> ControlReply {

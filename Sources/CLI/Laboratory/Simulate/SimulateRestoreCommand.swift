@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateRestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -19,6 +19,6 @@ struct SimulateRestoreCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "restore", run: RestoreScenario.run))
+        try player.run(SeededWorld(name: "restore") { ChaosScenario.restore(seed: $0) })
     }
 }

@@ -48,6 +48,8 @@ extension Disturbance {
             case .syncFailure: "a sync failed, and the process ended"
             case .bitFlip, .stateBitFlip: "a stored bit was flipped"
             case .hsmUnplugged: "the node reported its vault unavailable"
+            case .remove: "the node left the cluster"
+            case .transfer: "the node led the shop's shard"
             case .lostDisk: "the disk was empty"
             default: "the process ended"
             }

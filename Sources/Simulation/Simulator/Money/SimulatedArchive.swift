@@ -17,6 +17,9 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     private var random: SeededRandom
     var isFaulty = true
     var isDown = false
+    /// As `isDown`, by a plan's step, which may overlap a restore.
+    var hasOutage = false
+    private(set) var failureCount = 0
     /// Limits `isDown` to the names with this prefix.
     var downPrefix = ""
     private var newestLog: String?
@@ -24,8 +27,11 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     init(_ world: World) { random = world.makeRandom("archive") }
 
     private func mayFail(_ name: String) throws {
-        let isDown = isDown && name.hasPrefix(downPrefix)
-        if isDown || isFaulty && random.next() % 60 == 0 { throw ArchiveError("status 503") }
+        let isDown = (isDown || hasOutage) && name.hasPrefix(downPrefix)
+        if isDown || isFaulty && random.next() % 60 == 0 {
+            failureCount += 1
+            throw ArchiveError("status 503")
+        }
     }
 
     func get(_ name: String) throws -> [UInt8]? {

@@ -1,3 +1,4 @@
+import Chaos
 import Payments
 import Primitives
 
@@ -19,25 +20,44 @@ final class OrderBook {
     var orders: [Order] = []
     /// The amounts of payouts by hand, which no scheduled one has.
     var payouts: [Int64] = []
-    /// The ids of the payments and payouts whose cancel a shop has seen succeed.
-    var canceled: Set<String> = []
+    /// The ids of all payments, each with the time of its answer.
+    private(set) var told: [(id: String, at: Duration)] = []
+    /// Its place among the books of a world, which take the amounts in turn.
+    let number: Int
+    private let bookCount: Int
 
-    /// Returns its place. Amounts are whole shillings.
-    func add(for merchant: MerchantID, atLeast base: Int64 = 2000) -> Int {
-        orders.append(Order(merchant: merchant, amount: base + 400 * Int64(orders.count)))
+    init(number: Int, of count: Int) { (self.number, bookCount) = (number, count) }
+
+    /// Returns its place. Amounts are whole shillings, above those of other workloads.
+    func add(for merchant: MerchantID) -> Int {
+        let amount = 100_400 + 400 * Int64(orders.count * bookCount + number)
+        orders.append(Order(merchant: merchant, amount: amount))
         return orders.count - 1
+    }
+
+    /// Returns its amount.
+    func addPayout() -> Int64 {
+        payouts.append(101 + 10 * Int64(payouts.count * bookCount + number))
+        return payouts[payouts.count - 1]
+    }
+
+    func note(_ id: String, of place: Int, at time: Duration) {
+        orders[place].payments.append(id)
+        told.append((id, time))
     }
 }
 
 /// A shop that sells, captures, refunds and asks for payouts, each under the key of its order. It
 /// repeats a request until that is answered, and some that were.
 final class RetryingShop {
+    typealias Method = (kind: Instrument.Kind, currency: String)
+
     let client: ShopClient
-    private let merchant: MerchantID
+    let merchant: MerchantID
+    private unowned let run: SimulationRun
     private let book: OrderBook
-    private let currency: String
-    /// The method beside cards, if there is one.
-    private let regional: Instrument.Kind?
+    /// The methods beside cards.
+    private let regional: [Method]
     private var holds: [(id: String, place: Int)] = []
     private var sales: [(id: String, place: Int)] = []
     private var refundCounts: [Int: Int64] = [:]
@@ -47,13 +67,16 @@ final class RetryingShop {
 
     /// They leave a part of the smallest order.
     private static let refundCountMax: Int64 = 3
+    private static let methods: [ChaosCluster.AcquirerKind: Method] = [
+        .pix: (.pix, "brl"), .paystack: (.mobileMoney, "kes"), .sepa: (.sepaDebit, "eur"),
+    ]
 
     init(
-        _ gateway: GatewayWorld, _ account: (id: MerchantID, secretKey: String), _ book: OrderBook,
-        currency: String, regional: Instrument.Kind?
+        _ run: SimulationRun, _ client: ShopClient, _ merchant: MerchantID, _ book: OrderBook,
+        links: [ChaosCluster.AcquirerKind]
     ) {
-        (merchant, self.book, self.currency, self.regional) = (account.id, book, currency, regional)
-        client = ShopClient(gateway, origin: WorldBalancer.origin, secretKey: account.secretKey)
+        (self.run, self.client, self.merchant, self.book) = (run, client, merchant, book)
+        regional = links.compactMap { Self.methods[$0] }
         client.refusals += [404, 409]
     }
 
@@ -62,11 +85,10 @@ final class RetryingShop {
         switch Int.random(in: 0..<12, using: &client.random) {
         case 0...2 where !holds.isEmpty: capture()
         case 3...5 where !sales.isEmpty: refund()
-        case 6 where currency == "usd":
-            let amount = 101 + 10 * Int64(book.payouts.count)
-            book.payouts.append(amount)
+        case 6:
+            let amount = book.addPayout()
             send("/v1/payouts", "amount=\(amount)&currency=usd", key: "payout-\(amount)")
-        default: pay(by: client.random.chance(1, in: 3) ? regional : nil)
+        default: pay(by: client.random.chance(1, in: 3) ? client.pick(regional) : nil)
         }
     }
 
@@ -75,9 +97,10 @@ final class RetryingShop {
 
     func repeatAnswered() { client.pick(lastAnswered)?() }
 
-    /// - Parameter kind: nil for a card.
-    func pay(by kind: Instrument.Kind?, atLeast base: Int64 = 2000) {
-        let place = book.add(for: merchant, atLeast: base)
+    /// - Parameter regional: nil for a card.
+    func pay(by regional: Method?) {
+        let (place, kind) = (book.add(for: merchant), regional?.kind)
+        let currency = regional?.currency ?? "usd"
         let capture = client.random.chance(1, in: 3) ? "manual" : "automatic"
         let method =
             kind.map { "payment_method_types[]=\($0.name)&" + MethodShop.method($0) }
@@ -85,7 +108,7 @@ final class RetryingShop {
         let body = "amount=\(book.orders[place].amount)&currency=\(currency)&confirm=true&" + method
         send("/v1/payment_intents", body, key: "order-\(place)") { [unowned self] payment in
             guard let id = payment["id"]?.text else { return }
-            book.orders[place].payments.append(id)
+            book.note(id, of: place, at: run.world.elapsed)
             if payment["status"]?.text == "requires_capture" {
                 holds.append((id, place))
             } else {
@@ -96,12 +119,11 @@ final class RetryingShop {
 
     /// Asks for a payment and a payout in dollars, which it never repeats.
     func orderUnwanted() {
-        let (place, amount) = (book.add(for: merchant), 101 + 10 * Int64(book.payouts.count))
-        book.payouts.append(amount)
+        let (place, amount) = (book.add(for: merchant), book.addPayout())
         let sale = "amount=\(book.orders[place].amount)&confirm=true&payment_method=pm_card_visa"
         client.send("POST", "/v1/payment_intents", sale + "&currency=usd") { [self] payment in
             guard let id = payment["id"]?.text else { return }
-            book.orders[place].payments.append(id)
+            book.note(id, of: place, at: run.world.elapsed)
             unwanted.append("/v1/payment_intents/\(id)")
         }
         client.send("POST", "/v1/payouts", "amount=\(amount)&currency=usd") { [self] payout in
@@ -118,10 +140,20 @@ final class RetryingShop {
                 guard answer["status"]?.text == "canceled", let id = answer["id"]?.text else {
                     return
                 }
-                book.canceled.insert(id)
+                run.operations.staff.canceled.insert(id)
             }
         }
         return paths
+    }
+
+    /// Asks for a Pix, and cancels it at once. Returns its amount.
+    func cancelPix() -> Int64 {
+        let amount = book.orders[book.add(for: merchant)].amount
+        let sale = "amount=\(amount)&currency=brl&confirm=true&payment_method_types[]=pix&"
+        client.send("POST", "/v1/payment_intents", sale + MethodShop.method(.pix)) { [client] in
+            client.send("POST", "/v1/payment_intents/\($0["id"]?.text ?? "")/cancel", "")
+        }
+        return amount
     }
 
     private func capture() {
@@ -145,6 +177,7 @@ final class RetryingShop {
     private func send(
         _ path: String, _ body: String, key: String, _ then: @escaping (JSONText) -> Void = { _ in }
     ) {
+        let key = "book\(book.number)-\(key)"
         client.send("POST", path, body, key: key) { [self] answer in
             answered.append { [unowned self] in client.send("POST", path, body, key: key, then) }
             then(answer)
@@ -160,9 +193,8 @@ final class EventPoller {
     private var seen: Set<[String?]> = []
     private var pollCount = 0
 
-    init(_ gateway: GatewayWorld) {
-        self.gateway = gateway
-        client = ShopClient(gateway)
+    init(_ gateway: GatewayWorld, _ client: ShopClient) {
+        (self.gateway, self.client) = (gateway, client)
         client.refusals = []
     }
 
@@ -173,7 +205,7 @@ final class EventPoller {
             seen.formUnion(events.map(Self.identity))
             cursor = events.first?["id"]?.text ?? cursor
             if page["has_more"] != .bool(true) { pollCount += 1 }
-            gateway.schedule(after: .seconds(1), poll)
+            gateway.schedule(after: .seconds(page["has_more"] == .bool(true) ? 0 : 1), poll)
         }
     }
 

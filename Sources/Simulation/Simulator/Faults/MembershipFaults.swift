@@ -38,7 +38,9 @@ final class MembershipFaults {
         switch state {
         case .idle: true
         // A process that was killed never answers.
-        case .looking: asked.map { $0.node.startCount != $0.startCount } ?? false
+        case .looking:
+            asked.map { $0.node.startCount != $0.startCount || $0.node.process.incarnation == nil }
+                ?? false
         case .away, .leaving, .joining: false
         }
     }
@@ -52,6 +54,9 @@ final class MembershipFaults {
             look()
         }
     }
+
+    /// Gives up, as all nodes are dead for good.
+    func stop() { state = .idle }
 
     /// Brings a node without a disk back before its time.
     func endAbsence() {
@@ -84,7 +89,7 @@ final class MembershipFaults {
 
     /// Does something once the node itself reports that all groups have their intended members.
     private func ifSettled(_ node: SimulatedNode, _ action: @escaping () -> Void) {
-        guard case .idle = state, node.running != nil else { return }
+        guard isAtRest, node.running != nil else { return }
         state = .looking
         ask(node) { [unowned self] topology, member in
             state = .idle
@@ -125,7 +130,7 @@ final class MembershipFaults {
     }
 
     private func look() {
-        world.schedule(after: Self.lookInterval) { [unowned self] in proceed() }
+        world.schedule(after: Self.lookInterval) { [self] in proceed() }
     }
 
     private func proceed() {

@@ -1,6 +1,9 @@
+import Acquirer
 import Clearing
 import Connectors
+import ISO8583
 import Lifecycle
+import Links
 import Node
 import Payments
 import Primitives
@@ -8,7 +11,7 @@ import Treasury
 
 /// `sunny reconcile --adopt --original-is-off --accept-conflicts`, which the operator runs again
 /// after each failure.
-struct SimulatedAdoption {
+final class SimulatedAdoption {
     private struct Refusal: Error {
         let reason: String
     }
@@ -24,22 +27,31 @@ struct SimulatedAdoption {
         var covered: [String] = []
     }
 
-    let gateway: GatewayWorld
+    private let run: SimulationRun
+    private let hasJournal: Bool
     /// Called before each ask, to break something meanwhile.
-    let willSend: (BackupAsk) throws -> Void
-    /// The records of a host's link; nil without a journal.
-    var journal: (link: String, records: [AcquirerRecord])?
+    private let willSend: (BackupAsk) throws -> Void
+    /// The node that the command asks. Each run takes the next.
+    private var place: Int
+    private var gateway: GatewayWorld { run.gateway }
     private var world: World { gateway.world }
 
     /// An interrupted copy keeps others from opening for a minute.
     private static let patience = Duration.seconds(120)
 
+    init(_ run: SimulationRun, hasJournal: Bool, willSend: @escaping (BackupAsk) throws -> Void) {
+        (self.run, self.hasJournal, self.willSend) = (run, hasJournal, willSend)
+        place = Int.random(in: run.gateway.nodes.indices, using: &run.world.random)
+    }
+
     /// False where the copy can never open, as its original has run again.
-    func run() throws -> Bool {
+    func open() throws -> Bool {
         let steps = AdoptionSteps(closedShards: gateway.groups.map { Int($0.rawValue) })
-        let end = world.elapsed + Self.patience
+        let journal = hasJournal ? try readJournal() : nil
+        var end = world.elapsed + Self.patience
         while true {
             var isOpening = false
+            let wasTroubled = run.injector.troublesCluster
             do {
                 try steps.takeOver(send)
                 let books = try fetchBooks()
@@ -56,6 +68,8 @@ struct SimulatedAdoption {
                 world.note("the adoption is refused: \(refusal.reason)")
                 if !isOpening { try? steps.withdraw(send) }
                 if refusal.reason.hasSuffix("restore it again") { return false }
+                if wasTroubled { end = world.elapsed + Self.patience }
+                place = (place + 1) % gateway.nodes.count
                 guard world.elapsed < end else {
                     throw WorldFailure.violated(
                         "P3 the copy does not open: \(refusal.reason)", elapsed: world.elapsed)
@@ -67,7 +81,7 @@ struct SimulatedAdoption {
 
     private func send(_ ask: BackupAsk, to shard: Int) throws {
         try willSend(ask)
-        let node = gateway.nodes[gateway.pickNode(&world.random)]
+        let node = gateway.nodes[place]
         let answer = try call(node) { node -> BackupAnswer in
             while true {
                 let answer = await node.backups.ask(ask, of: shard)
@@ -80,6 +94,29 @@ struct SimulatedAdoption {
         case nil: throw Refusal(reason: "\(node.process) does not answer")
         case let done?: world.note("the adoption of shard \(shard): \(done)")
         }
+    }
+
+    /// The host's sales. Nil if it also has holds or refunds, which are left to its files.
+    private func readJournal() throws -> (link: String, records: [AcquirerRecord])? {
+        let rows = try gateway.acquirerJournal.records().transactions
+        guard run.counterparts.hasHost, rows.allSatisfy({ $0.kind == .sale || $0.amount == 0 })
+        else { return nil }
+        let (link, merchants) = (
+            run.counterparts.hostLink.name, try gateway.acquirerJournal.merchantNumbers()
+        )
+        let records = rows.filter { $0.state == .captured }.map { sale in
+            let sequence = AcquirerTrace.sequence(
+                terminal: sale.key.terminal, stan: sale.key.trace.rawValue)
+            let movement = AcquirerRecord.Movement(
+                kind: .sale, sequence: sequence ?? 0, amount: sale.amount,
+                approvalCode: sale.approval?.code ?? "", transmitted: sale.transmissionTime ?? "")
+            return AcquirerRecord(
+                link: link, reference: sale.key.reference,
+                merchant: merchants[sale.key.reference] ?? "",
+                maskedNumber: sale.maskedNumber ?? "", currency: Int(sale.currency) ?? 0,
+                movements: [movement])
+        }
+        return (link, records)
     }
 
     /// The lists of the processors that answer, or else their unread batches.
@@ -116,7 +153,7 @@ struct SimulatedAdoption {
     private func call<Value: Sendable>(
         _ node: SimulatedNode, _ work: @escaping @Sendable (isolated Node) async -> Value
     ) throws -> Value? {
-        guard let running = node.running else { return nil }
+        guard let running = node.running, node.process.incarnation != nil else { return nil }
         let box = Box<Value>()
         node.begin { box.value = .some(await work($0)) }
         _ = try world.run(limit: world.elapsed + .seconds(30)) {

@@ -1,10 +1,8 @@
-import Clearing
 import Gateway
 import Keyring
 import Node
 package import Primitives
 package import Topology
-import Treasury
 import Vault
 
 /// An operator who repeats each order, at any node, until it is done. Unlike `SimulatedOperator`
@@ -13,7 +11,10 @@ import Vault
 final class OperatorOrders: @unchecked Sendable {
     private let gateway: GatewayWorld
     private var random: SeededRandom
-    private var dayCount: Int64 = 0
+    /// Set while no cluster is open. The orders go on in the copy.
+    var isPaused = false
+    /// The id of the newest whole backup that it has ordered.
+    private(set) var lastBackup: String?
     /// The names of the orders that are not done.
     private(set) var open: [String] = []
 
@@ -52,11 +53,11 @@ final class OperatorOrders: @unchecked Sendable {
 
     @discardableResult
     func backUp(isFull: Bool = true) -> () -> Bool {
-        pursue("a backup", keepsNode: true) { node, progress in
+        pursue("a backup", keepsNode: true) { [self] node, progress in
             if let run = await node.backups.backupRun, case .done = run.state,
                 progress.backups.contains(run.id)
             {
-                progress.isDone = true
+                (progress.isDone, lastBackup) = (true, run.id)
             } else if let id = await node.backups.beginBackup(isFull: isFull) {
                 progress.backups.insert(id)
             }
@@ -67,23 +68,14 @@ final class OperatorOrders: @unchecked Sendable {
     func rotateKey() -> () -> Bool {
         let old = gateway.nodes.map(\.keys.sealingVersion).max() ?? 0
         return pursue("the key rotation") { [self] node, progress in
-            let keyrings = gateway.nodes.map(\.keys.keyring)
+            let members = gateway.topology.members.map(\.name)
+            let keyrings = gateway.nodes.filter { members.contains($0.process.name) }
+                .map(\.keys.keyring)
+            guard !keyrings.isEmpty else { return }
             progress.isDone = keyrings.allSatisfy { $0.sealing.number > old && !$0.isRotating }
             if keyrings.allSatisfy({ $0.newest.number <= old }) {
                 _ = try await VaultOperations(node).rotateKeys()
             }
-        }
-    }
-
-    func endDay() -> () -> Bool {
-        dayCount += 1
-        let lead = dayCount * CivilDay.milliseconds
-        let today = CivilDay(gateway.world.parameters.wallStart.advanced(byMilliseconds: lead))
-        return pursue("the day's end") { node, progress in
-            try await MoneyOperations(node).setTestClock(lead: lead)
-            for case .standing(let shard) in try await MoneyOperations(node).ask(.standing)
-            where !shard.cursors.allSatisfy({ $0.isCurrent(on: today) }) { return }
-            progress.isDone = true
         }
     }
 
@@ -107,7 +99,9 @@ final class OperatorOrders: @unchecked Sendable {
                 return
             }
             if !keepsNode || !gateway.isRunning(place) { place = gateway.pickNode(&random) }
-            gateway.nodes[place].begin { if !progress.isDone { try await step($0, progress) } }
+            if !isPaused {
+                gateway.nodes[place].begin { if !progress.isDone { try await step($0, progress) } }
+            }
             gateway.schedule(after: .milliseconds(250), proceed)
         }
         proceed()

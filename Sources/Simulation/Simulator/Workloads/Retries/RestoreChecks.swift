@@ -6,24 +6,22 @@ import Processors
 /// Holds each order against the books of the counterparts, after the operator has refunded the
 /// doubles that breaks have named.
 struct RestoreChecks {
-    let money: ActChecks
+    let money: Books
     let book: OrderBook
-    let bank: [ClearingLine]
-    /// All breaks of the kind `double` that the operator has seen.
-    let doubles: [ClearingBreak]
+    let staff: RestoreOperator
     /// Payments whose answers were given before a moment that the archive has.
     let archived: [String]
     /// Whether the links promise that not even a named double charge occurs.
     let chargesOnce: Bool
 
     var violations: [String] {
-        let ids = Set(money.payments.map { "\($0.payment.id)" })
-        return book.orders.compactMap(fault) + payoutFaults + money.violations
+        let ids = Set(money.payments.map { "\($0.id)" })
+        return book.orders.compactMap(fault) + payoutFaults
             + archived.filter { !ids.contains($0) }.map { "P1 \($0) was archived, and is gone" }
     }
 
     private func fault(of order: OrderBook.Order) -> String? {
-        let payments = money.payments.filter {
+        let payments = money.compared.filter {
             order.has(amount: $0.payment.terms.amount.minorUnits)
         }
         // A payer may pay a code that the bank has closed unpaid, and rightly gets that back.
@@ -48,7 +46,7 @@ struct RestoreChecks {
             return "P2 another merchant has the payment"
         }
         guard !charges.isEmpty else { return nil }
-        if !book.canceled.isDisjoint(with: order.payments) { return "P2 charged after its cancel" }
+        if !staff.canceled.isDisjoint(with: order.payments) { return "P2 charged after its cancel" }
         // The shops refund only parts, and the operator only what a break has named.
         let kept = charges.filter { $0.captured > $0.refunded }
         if kept.count > 1 { return "P2 charged twice and not named" }
@@ -84,14 +82,14 @@ struct RestoreChecks {
     }
 
     private var payoutFaults: [String] {
-        let paid = bank.acceptedPayouts
-        let named = doubles.map(\.subject)
+        let paid = money.bank.acceptedPayouts
+        let named = staff.doubles.map(\.subject)
         var found = book.payouts.compactMap { amount -> String? in
             let ids = paid.filter { $0.amount == amount }.map(\.reference).sorted()
             return ids.count - 1 > ids.count(where: named.contains)
                 ? "P2 the payout of \(amount) was paid as \(ids), and no break names that" : nil
         }
-        for id in book.canceled.intersection(paid.map(\.reference)).sorted() {
+        for id in staff.canceled.intersection(paid.map(\.reference)).sorted() {
             found.append("P2 \(id) was paid after its cancel")
         }
         if Set(paid.map(\.reference)).count < paid.count {

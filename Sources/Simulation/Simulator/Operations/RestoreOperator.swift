@@ -1,3 +1,4 @@
+import Acquirer
 import Clearing
 import Node
 import Payments
@@ -8,16 +9,16 @@ import Treasury
 /// Ends the breaks that a restore leaves, with the commands of the manual. It asks a counterpart
 /// about a line or an attempt, but refunds only what the gateway names as a double.
 final class RestoreOperator {
-    private let gateway: GatewayWorld
-    private let others: Counterparts
-    private let book: OrderBook
-    private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
+    private unowned let run: SimulationRun
+    private var gateway: GatewayWorld { run.gateway }
+    private var others: Counterparts { run.counterparts }
+    private var desk: SimulatedOperator { run.desk }
     private(set) var doubles: [ClearingBreak] = []
     private(set) var cases: [String] = []
+    /// The ids of the payments and payouts whose cancel a shop has seen succeed.
+    var canceled: Set<String> = []
 
-    init(_ gateway: GatewayWorld, _ others: Counterparts, _ book: OrderBook) {
-        (self.gateway, self.others, self.book) = (gateway, others, book)
-    }
+    init(_ run: SimulationRun) { self.run = run }
 
     /// The sources whose records have not passed the window.
     func doubts() throws -> [String] {
@@ -30,12 +31,8 @@ final class RestoreOperator {
         return open
     }
 
-    func seesUnconfirmedPayout() throws -> Bool {
-        try others.openBreaks().contains { $0.kind == .missingWithThem && PayoutID($0.id) != nil }
-    }
-
-    /// Returns whether there was anything to do.
-    func endBreaks() throws -> Bool {
+    /// Returns what it has done.
+    func endBreaks() throws -> [String] {
         let count = cases.count
         for found in try others.openBreaks() {
             // The end of one double changes the others of its order.
@@ -43,7 +40,7 @@ final class RestoreOperator {
                 try found.isOfTwoCharges ? others.openBreaks().first { $0.id == found.id } : found
             if let current, let name = try end(current) { cases.append(name) }
         }
-        return cases.count > count
+        return Array(cases[count...])
     }
 
     private func end(_ found: ClearingBreak) throws -> String? {
@@ -63,16 +60,16 @@ final class RestoreOperator {
             return "refund_was_repeated"
         }
         // These only ask for a look at adopted money, which the checks take.
-        if id.hasSuffix(":canceled") || id.hasSuffix(":owner") || id.hasSuffix(":reopened") {
+        if [":canceled", ":owner", ":reopened", ":claimed", ":unclaimed"].contains(
+            where: id.hasSuffix)
+        {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "adoption_confirmed"
         }
-        if commands.contains(.adopt), let amount = found.difference?.minorUnits,
-            let order = book.orders.first(where: { $0.has(amount: amount) })
-        {
-            return try end(id, .adopt(order.merchant), as: "line_given_to_its_merchant")
+        if commands.contains(.adopt), let merchant = try merchant(of: found) {
+            return try end(id, .adopt(merchant), as: "line_given_to_its_merchant")
         }
-        if HeldOrder(breakID: id) != nil, book.canceled.contains(found.subject) {
+        if HeldOrder(breakID: id) != nil, canceled.contains(found.subject) {
             return try end(id, .fail, as: "lost_cancel_repeated")
         }
         if try isRefundWithoutKey(found) {
@@ -100,6 +97,14 @@ final class RestoreOperator {
             [.resent(try await MoneyOperations($0).resend(id, note: "they have none"))]
         }
         return answers == [.resent(.mayBeCharged)] ? "resend_refused" : "order_sent_again"
+    }
+
+    /// Looks a line up in the host's portal.
+    private func merchant(of found: ClearingBreak) throws -> MerchantID? {
+        guard let number = try gateway.acquirerJournal.merchantNumbers()[found.subject] else {
+            return nil
+        }
+        return gateway.merchants.first { $0.id.stem.text.hasPrefix(number) }?.id
     }
 
     /// Whether one half of a double was a hold, and has expired since. Nothing is left to refund.

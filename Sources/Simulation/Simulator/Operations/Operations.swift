@@ -1,0 +1,115 @@
+import Chaos
+import Clearing
+import Node
+import Payments
+import Primitives
+import Topology
+import Treasury
+
+/// The work of a world's operators, for a plan's steps and for workloads. Each order is repeated
+/// until it is done, whatever breaks meanwhile. Functions that throw wait, and so need a fiber.
+final class Operations {
+    let orders: OperatorOrders
+    let staff: RestoreOperator
+    /// The destination of the keyring's copies.
+    let keyringStore: SimulatedArchive
+    private unowned let run: SimulationRun
+    private let restorer: Restorer
+    private var steps: [Fiber] = []
+
+    /// An entry is in the archive after this time, unless something fails.
+    static let archiving = Duration.milliseconds(2500)
+
+    init(_ run: SimulationRun) {
+        (self.run, orders) = (run, OperatorOrders(run.gateway))
+        (staff, restorer) = (RestoreOperator(run), Restorer(run))
+        keyringStore = SimulatedArchive(run.world)
+        // The record of the copies is no part of the destination.
+        (keyringStore.isFaulty, keyringStore.downPrefix) = (false, "keys/")
+    }
+
+    var isAtRest: Bool { orders.isAtRest && restorer.isAtRest && steps.allSatisfy(\.isDone) }
+    /// The restores whose original has died.
+    var restoreCount: Int { restorer.count }
+    /// True from the failure of the archive to the opening of the copy.
+    var isRestoring: Bool { restorer.isRestoring }
+
+    var counts: [String: Int] {
+        Dictionary((restorer.cases + staff.cases).map { ($0, 1) }, uniquingKeysWith: +)
+    }
+
+    /// Whether a restore, also one under way, may have lost an answer of this time of the world.
+    func mayHaveLost(answeredAt time: Duration) -> Bool { restorer.mayHaveLost(answeredAt: time) }
+
+    /// Runs once the workloads are open, so that a restore finds their set-up in a backup.
+    func prepare() throws {
+        guard run.gateway.archive != nil else { return }
+        restorer.watchArchive()
+        if run.scenario.has(.restore) { try backUp() }
+    }
+
+    /// Begins an operator's step, and returns its probe.
+    func begin(_ step: Disturbance) -> FaultInjector.Probe {
+        switch step.fault {
+        case .split: return step.probe(isDone: orders.split(below: run.gateway.merchant.stem.slot))
+        case .backup: return step.probe(isDone: orders.backUp())
+        case .keyRotation: return step.probe(isDone: orders.rotateKey())
+        case .restore:
+            var order = RestoreOrder()
+            order.whileArchiveIsDown = { [world = run.world] in try world.run(for: step.time) }
+            order.originalReturns = .afterOpening
+            let fiber = run.world.spawn("a restore") { [self] in try restore(order) }
+            steps.append(fiber)
+            return { fiber.isDone ? "a copy is open" : nil }
+        default:
+            let fiber = run.world.spawn("a day's end") { [self] in try end(days: step.dayCount) }
+            steps.append(fiber)
+            return step.probe { fiber.isDone }
+        }
+    }
+
+    /// Moves a merchant to a new shard.
+    func split(_ merchant: MerchantID) throws {
+        let isDone = orders.split(below: merchant.stem.slot)
+        try run.desk.wait("the split") { isDone() }
+    }
+
+    func rotateKey() throws {
+        let isDone = orders.rotateKey()
+        try run.desk.wait("the key rotation") { isDone() }
+    }
+
+    /// Returns the id of a whole backup that began after the call.
+    @discardableResult
+    func backUp() throws -> String {
+        let (begun, isDone) = (run.world.elapsed, orders.backUp())
+        try run.desk.wait("a backup") { isDone() }
+        restorer.noteArchived(until: begun)
+        return orders.lastBackup ?? ""
+    }
+
+    /// Destroys the cluster, after earlier restores have ended. Returns once its copy is open.
+    func restore(_ order: RestoreOrder = RestoreOrder()) throws { try restorer.restore(order) }
+
+    /// The sources whose window of doubt is open.
+    func doubts() throws -> [String] { try staff.doubts() }
+
+    /// Ends the breaks that restores have left, and returns the work that needs another round.
+    func attend(_ books: Books) throws -> [String] {
+        guard restoreCount > 0 else { return [] }
+        return try staff.endBreaks().map { "P3 no end of a restore's breaks: \($0)" }
+            + doubts().map { "P3 the window at \($0) stays open" }
+    }
+
+    private func end(days: Int) throws {
+        try run.calendar.pass(days: Int64(days))
+        for processor in run.counterparts.processors { processor.tell("settle") }
+        let today = run.calendar.today
+        try run.desk.wait("the day's files") {
+            try run.desk.operate { try await MoneyOperations($0).ask(.standing) }.allSatisfy {
+                guard case .standing(let shard) = $0 else { return false }
+                return shard.cursors.allSatisfy { $0.isCurrent(on: today) }
+            }
+        }
+    }
+}
