@@ -448,6 +448,7 @@ let simulation = layer(
                 "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Paillier",
                 "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
                 "Processors", "Resilience", "Risk", "Routing", "SQLiteDisk", "Sanctions",
+                "Settings",
                 "StateStore", "StripeConnector", "Telemetry", "Topology", "Treasury", "Vault",
                 "WebWire", deque, heap,
             ]),

@@ -9,8 +9,13 @@ public struct ChaosFiles: Hashable, Sendable {
     /// The operator's names of the simulated nodes and links, in the order of the cluster.
     public var nodeNames: [String] = []
     public var linkNames: [String] = []
+    /// The links that the policy may name, also those that take no part.
+    public var knownLinks: [String] = []
     /// A sentence for each way in which the simulation differs from the files.
     public var notes: [String] = []
+
+    /// As for `cluster.nodes`.
+    public static let nodeCountMax = 9
 
     public init(nodes: [String], routing: String?) {
         (self.nodes, self.routing) = (nodes, routing)

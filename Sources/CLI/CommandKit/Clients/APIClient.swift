@@ -88,6 +88,20 @@ package final class APIClient: Sendable {
             at: inDoubt.place, remedy: inDoubt.remedy)
     }
 
+    /// One try at one address, for a caller with its own key and retries. Nil without an answer of
+    /// the API itself, as when a balancer has no node.
+    package func sendOnce(
+        _ method: String, _ target: String, _ body: String,
+        headers: [(name: String, value: String)], at place: Int
+    ) -> LocalHTTP.Answer? {
+        let request = HTTPRequest(
+            method, LocalHTTP.target(target), headers: headers, body: Array(body.utf8))
+        let origin = LocalHTTP.origin(urls[place % urls.count], Self.silenceSeconds, tls: tls)
+        guard let answer = try? origin.sendAndWait(request), ![502, 504].contains(answer.status)
+        else { return nil }
+        return LocalHTTP.Answer(status: answer.status, body: answer.body)
+    }
+
     private func request(
         _ method: String, _ path: String, _ parameters: [(String, String)], _ version: String?,
         _ idempotencyKey: String?

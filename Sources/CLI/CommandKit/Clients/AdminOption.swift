@@ -181,6 +181,20 @@ package struct AdminOption: ParsableArguments {
         return found
     }
 
+    /// Requests a change below `/admin/merchants`; returns the merchant after it.
+    package func changeMerchant<Input: AdminInput>(
+        _ action: Input.Action, _ input: Input
+    ) throws(CommandFailure) -> MerchantsPage.Merchant {
+        let answer = try change(action, input, remedy: "sunny merchants list shows the merchants")
+        let bytes = Array(answer.line.utf8)
+        guard let merchant = JSON.decode(MerchantsPage.Merchant.self, bytes) else {
+            throw CommandFailure(
+                .unavailable, "the node's response cannot be read: it may run another release",
+                remedy: "run this command with the same release of sunny as the node")
+        }
+        return merchant
+    }
+
     /// Nil if the request has left without an answer; throws if it has not left.
     private func post(
         _ target: String, _ body: String, to address: SocketAddress, seconds: Int?

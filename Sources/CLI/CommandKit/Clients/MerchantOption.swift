@@ -87,8 +87,7 @@ package struct MerchantOption: ParsableArguments {
         let urls = try Self.urls(
             in: addresses ?? demo?.nodes.map(\.http).joined(separator: ",") ?? "")
         let secret = try secretKey(demo)
-        let client = APIClient(
-            urls, key: secret, tls: urls.contains(where: \.isSecure) ? try tls() : nil)
+        let client = APIClient(urls, key: secret, tls: try Self.tls(for: urls, authority))
         try expected.check(secret, of: client)
         Self.clients.withLock { $0[values] = client }
         return client
@@ -115,7 +114,18 @@ package struct MerchantOption: ParsableArguments {
         return found
     }
 
-    private func tls() throws(CommandFailure) -> ClientTLS {
+    /// For a command that makes its own merchant, with the values of `--api` and `--authority`.
+    package static func client(
+        at addresses: String, key: String, authority: String?
+    ) throws(CommandFailure) -> APIClient {
+        let urls = try urls(in: addresses)
+        return APIClient(urls, key: key, tls: try tls(for: urls, authority))
+    }
+
+    private static func tls(
+        for urls: [HTTPURL], _ authority: String?
+    ) throws(CommandFailure) -> ClientTLS? {
+        guard urls.contains(where: \.isSecure) else { return nil }
         // In curl's order.
         let path =
             authority ?? environmentValue("CURL_CA_BUNDLE") ?? environmentValue("SSL_CERT_FILE")

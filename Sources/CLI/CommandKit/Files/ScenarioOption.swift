@@ -49,7 +49,8 @@ package struct ScenarioOption: ParsableArguments {
         }
         let title = path.split(separator: "/").last.map { $0.dropLast(Self.ending.count) }
         var scenario = try ScenarioFile.read(
-            bytes, name: title.map(String.init) ?? name, file: path, for: running)
+            bytes, name: title.map(String.init) ?? name, file: path, for: running,
+            resolve: ScenarioNodeFiles.resolve)
         if isPath { scenario.path = path }
         return scenario
     }

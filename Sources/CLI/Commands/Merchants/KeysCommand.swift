@@ -29,39 +29,6 @@ struct KeysCommand: ParsableCommand {
         ])
 }
 
-/// A key that names its account.
-struct NewKey {
-    let text: String
-    let mode: ModeArgument
-
-    var isPublishable: Bool { text.hasPrefix("pk_") }
-
-    /// - Parameter merchant: `acct_…`.
-    init(of merchant: String, mode: ModeArgument, access: String = "all") throws(CommandFailure) {
-        guard let id = MerchantID(merchant) else {
-            throw CommandFailure(
-                .usage, "\(merchant) is not a merchant",
-                remedy: "a merchant id is acct_ and 17 characters; see sunny merchants list")
-        }
-        self.mode = mode
-        let kind = ["all": "sk", "publishable": "pk"][access] ?? "rk"
-        text =
-            "\(kind)_\(mode.rawValue)_\(id.stem.text)"
-            + Base62.random(24, from: SystemRandom())
-    }
-
-    func input(
-        of merchant: String, name: String?, access: String? = nil, replacing number: Int? = nil,
-        keepSeconds: Int64? = nil
-    ) -> KeyInput {
-        KeyInput(
-            merchant: merchant, number: number, name: name, access: access,
-            keepSeconds: keepSeconds,
-            digest: AdminCall.digest(of: Array(text.utf8)),
-            hint: isPublishable ? text : String(text.suffix(4)), mode: mode.rawValue)
-    }
-}
-
 /// A key as it is shown once.
 private struct KeyReport: Encodable {
     let merchant: String

@@ -334,18 +334,4 @@ extension AdminOption {
             remedy: Spelling.nearest(to: id, among: page.merchants.map(\.id))
                 .map { "did you mean \($0)?" } ?? "sunny merchants list shows the merchants")
     }
-
-    /// Requests a change below `/admin/merchants`; returns the merchant after it.
-    func changeMerchant<Input: AdminInput>(
-        _ action: Input.Action, _ input: Input
-    ) throws(CommandFailure) -> MerchantsPage.Merchant {
-        let answer = try change(action, input, remedy: "sunny merchants list shows the merchants")
-        let bytes = Array(answer.line.utf8)
-        guard let merchant = JSON.decode(MerchantsPage.Merchant.self, bytes) else {
-            throw CommandFailure(
-                .unavailable, "the node's response cannot be read: it may run another release",
-                remedy: "run this command with the same release of sunny as the node")
-        }
-        return merchant
-    }
 }

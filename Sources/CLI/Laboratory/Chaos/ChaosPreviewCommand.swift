@@ -83,7 +83,7 @@ struct ChaosAbortCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let harnesses = RunFolder.harnesses
+        let harnesses = RunFolder.harnesses.union(UndoJournal.harnesses)
         guard !harnesses.isEmpty else {
             throw CommandFailure(
                 .usage, "no scenario runs here",

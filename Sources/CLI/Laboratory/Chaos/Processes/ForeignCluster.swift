@@ -62,7 +62,7 @@ struct ForeignCluster: Sendable {
     }
 
     /// A healthy node is not ready either for the moment in which a leadership moves.
-    private static func pageOnceReady(_ admin: SocketAddress) -> ClusterPage? {
+    static func pageOnceReady(_ admin: SocketAddress) -> ClusterPage? {
         for _ in 0..<20 {
             let page: ClusterPage? = ProcessMonitor.page("cluster", at: admin)
             if page?.isReady == true { return page }

@@ -32,7 +32,10 @@ final class ProcessChaos {
             scenario, front, injector,
             otherKeys: merchants.dropFirst().map(\.key))
         injector.run = run
-        ProcessMonitor(cluster: cluster, front: front, run: run, slot: slot).start()
+        ProcessMonitor(
+            admins: { cluster.adminAddresses }, front: front, run: run, slot: slot,
+            obeysFlag: cluster.rigging == nil
+        ).start()
     }
 
     private static func createMerchant(

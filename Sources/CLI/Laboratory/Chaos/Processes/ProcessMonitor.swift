@@ -9,14 +9,19 @@ import Topology
 /// Asks each node some times a second whether it is ready and what it leads, as a monitor and a
 /// load balancer do. It ends with the front's loop.
 struct ProcessMonitor {
-    let cluster: ProcessCluster
+    /// The nodes' present admin addresses.
+    let admins: () -> [SocketAddress]
     let front: RealFront
     let run: ChaosRun
     /// The shop's.
     let slot: Slot
+    /// Whether the run ends when the cluster's flag `chaos` is turned off.
+    let obeysFlag: Bool
+    /// Gets each node's page; nil where it does not answer.
+    var onPage: (_ node: Int, ClusterPage?) -> Void = { _, _ in }
 
     func start() {
-        for node in cluster.adminAddresses.indices { watch(node) }
+        for node in admins().indices { watch(node) }
         watchBreakers()
     }
 
@@ -27,14 +32,15 @@ struct ProcessMonitor {
     }
 
     private func watch(_ node: Int) {
-        let address = cluster.adminAddresses[node]
+        let address = admins()[node]
         front.inbox.work { () -> ClusterPage? in
             Self.page("cluster", at: address)
         } then: { page in
             front.readyNodes.removeAll { $0 == node }
             if page?.isReady == true { front.readyNodes.append(node) }
             run.take(page.map(sight), of: node)
-            if cluster.rigging == nil, page?.allowsChaos == false {
+            onPage(node, page)
+            if obeysFlag, page?.allowsChaos == false {
                 run.abort("the cluster's flag chaos was turned off")
             }
             front.schedule(after: .milliseconds(200)) { watch(node) }
@@ -52,7 +58,7 @@ struct ProcessMonitor {
     }
 
     private func watchBreakers() {
-        let address = cluster.adminAddresses[run.view.leader ?? 0]
+        let address = admins()[run.view.leader ?? 0]
         front.inbox.work { () -> LinksPage? in
             Self.page("links", at: address)
         } then: { page in

@@ -25,8 +25,10 @@ final class RealFront: GatewayFront {
 
     let access = Access()
     let secretKey: String
-    /// The API's address of each node.
+    /// The API's address of each node; empty for a deployed cluster.
     var addresses: [SocketAddress]
+    private let deployed: APIClient?
+    private let nodeCount: Int
     /// The nodes that say that they are ready.
     var readyNodes: [Int] = []
     private(set) var failures: [String] = []
@@ -37,7 +39,12 @@ final class RealFront: GatewayFront {
 
     init(secretKey: String, addresses: [SocketAddress]) {
         self.secretKey = secretKey
-        self.addresses = addresses
+        (self.addresses, deployed, nodeCount) = (addresses, nil, addresses.count)
+    }
+
+    /// - Parameter api: has a balancer's address, or that of each node.
+    init(secretKey: String, api: APIClient, nodeCount: Int) {
+        (self.secretKey, addresses, deployed, self.nodeCount) = (secretKey, [], api, nodeCount)
     }
 
     var elapsed: Duration { ContinuousClock.now - begun }
@@ -63,7 +70,7 @@ final class RealFront: GatewayFront {
 
     func pickNode(_ random: inout SeededRandom) -> Int {
         readyNodes.randomElement(using: &random)
-            ?? Int.random(in: addresses.indices, using: &random)
+            ?? Int.random(in: 0..<nodeCount, using: &random)
     }
 
     /// Only a refused connection tells a client otherwise.
@@ -74,12 +81,15 @@ final class RealFront: GatewayFront {
         _ answered: @escaping (APIResponse?, Duration) -> Void
     ) {
         let sent = elapsed
-        let address = addresses[node]
-        inbox.work { [access] () -> LocalHTTP.Answer? in
+        inbox.work { [access, addresses, deployed] () -> LocalHTTP.Answer? in
             guard !access.isCutOff else { return nil }
             let target = message.query.isEmpty ? message.path : "\(message.path)?\(message.query)"
+            if let deployed {
+                return deployed.sendOnce(
+                    message.method, target, message.body, headers: message.headers, at: node)
+            }
             let answer = try? LocalHTTP.call(
-                message.method, target, message.body, to: address, headers: message.headers)
+                message.method, target, message.body, to: addresses[node], headers: message.headers)
             return access.isCutOff ? nil : answer
         } then: { [self] answer in
             answered(
