@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
     func seeds() throws {
         var seen: Set<String> = []
         for seed in 1...12 as ClosedRange<UInt64> {
-            let verdict = try MoneyScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.money(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
         }
@@ -23,7 +24,7 @@ import Testing
     func mappedFiles() throws {
         var seen: Set<String> = []
         for seed in 1...3 as ClosedRange<UInt64> {
-            let verdict = try MoneyScenario.run(seed: seed, isMapped: true)
+            let verdict = try SimulatedChaos.verdict(.money(seed: seed, isMapped: true))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
         }
@@ -35,7 +36,7 @@ import Testing
         var seen: Set<String> = []
         // In 23 an operator fails a payout that is overdue.
         for seed in [6, 7, 8, 9, 23] as [UInt64] {
-            let verdict = try MoneyScenario.run(seed: seed, speaksISO20022: true)
+            let verdict = try SimulatedChaos.verdict(.money(seed: seed, speaksISO20022: true))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
         }
@@ -48,8 +49,9 @@ import Testing
     func sanctions() throws {
         var waitedCount = 0
         for seed in 1...4 as ClosedRange<UInt64> {
-            let verdict = try MoneyScenario.run(
-                seed: seed, speaksISO20022: seed > 2, isListed: true)
+            let verdict = try SimulatedChaos.verdict(
+                .money(
+                    seed: seed, speaksISO20022: seed > 2, isListed: true))
             #expect(verdict.violations == [], "seed \(seed)")
             waitedCount += verdict.counts["payout_waited_for_list", default: 0]
         }
@@ -57,8 +59,8 @@ import Testing
     }
 
     @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
-        let first = try MoneyScenario.run(seed: 1)
+        let first = try SimulatedChaos.verdict(.money(seed: 1))
         #expect(first.violations == [])
-        #expect(try MoneyScenario.run(seed: 1).traceHash == first.traceHash)
+        #expect(try SimulatedChaos.verdict(.money(seed: 1)).traceHash == first.traceHash)
     }
 }

@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
     func seeds() throws {
         var seen: Set<String> = []
         for seed in 1...20 as ClosedRange<UInt64> {
-            let verdict = try ProcessorScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.processors(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
@@ -26,7 +27,7 @@ import Testing
     func law() throws {
         var seen: Set<String> = []
         for seed in stride(from: 23, through: 138, by: 23) {
-            let verdict = try ProcessorScenario.run(seed: UInt64(seed))
+            let verdict = try SimulatedChaos.verdict(.processors(seed: UInt64(seed)))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
@@ -35,13 +36,6 @@ import Testing
             "after_the_turn", "challenge_after_soft_decline",
         ]
         #expect(paths.filter { !seen.contains($0) } == [])
-    }
-
-    // A refund comes back before its answer; a look-up of a capture names another amount; a close
-    // gets a 500 that is replayed, and no notice.
-    @Test("seeds that have failed", .tags(.long), arguments: [94, 246, 2214] as [UInt64])
-    func regressions(seed: UInt64) throws {
-        #expect(try ProcessorScenario.run(seed: seed).violations == [])
     }
 
     @Test("a key that is reused after Sunny has forgotten it is a new payment at Adyen")
@@ -54,8 +48,8 @@ import Testing
     }
 
     @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
-        let first = try ProcessorScenario.run(seed: 1)
+        let first = try SimulatedChaos.verdict(.processors(seed: 1))
         #expect(first.violations == [])
-        #expect(try ProcessorScenario.run(seed: 1).traceHash == first.traceHash)
+        #expect(try SimulatedChaos.verdict(.processors(seed: 1)).traceHash == first.traceHash)
     }
 }

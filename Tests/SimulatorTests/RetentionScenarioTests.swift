@@ -5,14 +5,14 @@ import Testing
 @Suite struct RetentionScenarioTests {
     @Test(
         "a period leaves no row that grows with payments, through a split and killed leaders",
-        arguments: [(1, 160, false), (2, 60, true)])
-    func bound(seed: Int, actCount: Int, speaksISO20022: Bool) throws {
+        arguments: [(1, 8, false), (2, 4, true)])
+    func bound(seed: Int, size: Int, speaksISO20022: Bool) throws {
         let verdict = try RetentionScenario.run(
-            seed: UInt64(seed), actCount: actCount, speaksISO20022: speaksISO20022)
+            seed: UInt64(seed), size: size, speaksISO20022: speaksISO20022)
         #expect(verdict.violations == [])
         try #require(verdict.rows.count == 4)
         let (before, held, after) = (verdict.rows[0], verdict.rows[1], verdict.rows[2])
-        #expect(before[RowKind.payment.rawValue] ?? 0 > actCount / 4)
+        #expect(before[RowKind.payment.rawValue] ?? 0 > size * 4)
         #expect(before[RecordKind.payout.rawValue] ?? 0 > 0)
         #expect(held[RowKind.payment.rawValue] == 1 && held[RecordKind.method.rawValue] == 1)
 

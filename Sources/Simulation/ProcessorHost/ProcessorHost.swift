@@ -175,6 +175,12 @@ public actor ProcessorHost: LoopActor, ControlledHost {
         return fault.remainingCount != nil && faults.all.contains(fault)
     }
 
+    /// Lets the present `life` act only on these payments, and on those of earlier calls.
+    package func confineLife(to payments: [String]) {
+        let all = Set(payments).union(life?.payments ?? [])
+        life?.payments = all
+    }
+
     /// Performs a line of the control port.
     @discardableResult
     public func perform(line: String) throws(ControlCommandError) -> ControlReply {

@@ -6,6 +6,8 @@ struct ProcessorLife {
     let seed: UInt64
     /// The mean time between two acts.
     let milliseconds: Int64
+    /// The ids of the payments that it may act on; nil for all.
+    var payments: Set<String>?
     private var random: SeededRandom
     private var dueAt: MonotonicInstant?
 
@@ -26,7 +28,9 @@ struct ProcessorLife {
         dueAt = now + .milliseconds(Int64.random(in: 0...2 * milliseconds, using: &random))
         if random.chance(1, in: 10) { return [.omit(!instance.omitsOptionalMembers)] }
         // A kind first: there are few open holds and disputes among many captures.
-        let recent = instance.lines.suffix(Self.lineCountMax).shuffled(using: &random)
+        let recent = instance.lines.suffix(Self.lineCountMax).filter {
+            payments?.contains($0.payment) ?? true
+        }.shuffled(using: &random)
         let kinds: [ProcessorLine.Kind] = [.hold, .capture, .credit, .dispute, .disputeWon]
         return kinds.shuffled(using: &random).flatMap { kind in
             recent.filter { $0.kind == kind }.map { .act(act(after: $0), payment: $0.payment) }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateActsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -19,6 +19,6 @@ struct SimulateActsCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "acts", run: ActScenario.run))
+        try player.run(SeededWorld(name: "acts") { ChaosScenario.acts(seed: $0) })
     }
 }

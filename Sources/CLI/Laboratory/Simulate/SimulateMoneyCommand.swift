@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateMoneyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -34,9 +34,8 @@ struct SimulateMoneyCommand: ParsableCommand {
             + (sanctions ? " --sanctions" : "")
         try player.run(
             SeededWorld(name: name) { [mapped, speaksISO20022, sanctions] in
-                try MoneyScenario.run(
-                    seed: $0, isMapped: mapped, speaksISO20022: speaksISO20022, isListed: sanctions,
-                    onTraceLine: $1)
+                ChaosScenario.money(
+                    seed: $0, isMapped: mapped, speaksISO20022: speaksISO20022, isListed: sanctions)
             })
     }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateProcessorsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -18,6 +18,6 @@ struct SimulateProcessorsCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "processors", run: ProcessorScenario.run))
+        try player.run(SeededWorld(name: "processors") { ChaosScenario.processors(seed: $0) })
     }
 }

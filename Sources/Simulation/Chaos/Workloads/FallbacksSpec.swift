@@ -1,3 +1,32 @@
 extension WorkloadSpec {
-    static let fallbacks = WorkloadSpec(about: "payments fall back between links")
+    static let fallbacks = WorkloadSpec(
+        about: "card payments meet challenges, and fall back between links",
+        options: [
+            PlanOption("loses_notices", .flag, "its aimed faults also drop notices"),
+            PlanOption("strand", .flag, "nodes are cut off and die while they take a notice"),
+            PlanOption("rule", .flag, "a routing rule keeps all sales at the first link"),
+            PlanOption("law", .flag, "a rule pack binds all payments, and its threshold falls"),
+        ],
+        refusal: { workload, plan in
+            let links = plan.cluster.links.filter { $0.kind.takesCards && !$0.isLive }
+            guard links.count > 1 else {
+                return PlanRefusal(
+                    "fallbacks needs two links for cards in test mode",
+                    remedy: "write cluster.acquirers: [stripe, adyen]")
+            }
+            guard workload.options.flag("law") else { return nil }
+            let isAlone = plan.load.workloads.count == 1 && plan.load.paymentsInTenSeconds == 0
+            return isAlone && links.contains { $0.name == "adyen" }
+                ? nil
+                : PlanRefusal(
+                    "the rule pack of law routes to adyen, and would refuse the payments of others",
+                    remedy: "add adyen to cluster.acquirers, and remove all other load")
+        },
+        fit: { _, plan, dice in
+            plan.cluster.leadWithProcessor(&dice)
+            for kind in dice.shuffled([ChaosCluster.AcquirerKind.iso8583, .stripe, .adyen])
+            where plan.cluster.links.count(where: \.takesTestCards) < 2 {
+                plan.cluster.add(LinkPlan(kind))
+            }
+        })
 }

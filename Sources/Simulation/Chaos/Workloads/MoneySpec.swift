@@ -1,3 +1,15 @@
 extension WorkloadSpec {
-    static let money = WorkloadSpec(about: "sales, refunds, disputes and payouts over days")
+    static let money = WorkloadSpec(
+        about: "days pass amid sales, refunds, disputes and payouts",
+        options: [
+            PlanOption(
+                "sanctions", .flag, "a sanctions list comes to name the shop", drawn: ["true"])
+        ],
+        refusal: { _, plan in
+            plan.cluster.links.contains(where: \.takesTestCards)
+                ? nil
+                : PlanRefusal(
+                    "money needs a link that takes test cards, and pays the gateway",
+                    remedy: "add iso8583 to cluster.acquirers")
+        })
 }

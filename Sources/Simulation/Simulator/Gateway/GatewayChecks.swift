@@ -29,9 +29,7 @@ struct GatewayChecks {
     static let requestMax = Duration.seconds(27)
 
     /// Everything that is not as promised, in words.
-    ///
-    /// - Parameter money: the differences from other journals than the acquirer's, in its place.
-    func violations(money: [String]? = nil) -> [String] {
+    func violations() -> [String] {
         var found = [String]()
         for payment in payments {
             if let fault = payment.invariantFault { found.append("P6 \(payment.id): \(fault)") }
@@ -45,7 +43,12 @@ struct GatewayChecks {
         for total in booksTotals where total != 0 {
             found.append("P6 the books of a shard are out of balance by \(total)")
         }
-        found += money ?? moneyFaults()
+        return found + moneyFaults() + clientViolations
+    }
+
+    /// The differences from the clients' answers.
+    var clientViolations: [String] {
+        var found = [String]()
         if slowest > Self.requestMax { found.append("P7 a request took \(slowest)") }
         var byOrder: [String: [Payment]] = [:]
         for payment in payments {
@@ -59,7 +62,7 @@ struct GatewayChecks {
 
     /// A mistake in the expiry of a hold. The world went on for long enough after the last fault
     /// that every hold had to end.
-    private func expiryFault(_ payment: Payment) -> String? {
+    func expiryFault(_ payment: Payment) -> String? {
         if let expires = payment.expires {
             return "P3 \(payment.id): holds money that was due at \(expires.milliseconds)"
         }
@@ -209,7 +212,7 @@ struct GatewayChecks {
 
 extension Attempt {
     /// The amount that the issuer rightly holds.
-    fileprivate var heldAmount: Int64 {
+    var heldAmount: Int64 {
         switch state {
         case .authorized(let hold): max(0, hold.authorized - hold.captured)
         case .pending, .accepted, .captured, .declined, .notSent, .reversing, .reversed, .voided: 0

@@ -13,6 +13,8 @@ final class GatewaySnapshot: @unchecked Sendable {
     private(set) var booksTotals: [Int64] = []
     private(set) var inFlightKeyCount = 0
     private(set) var transactions: [AcquirerTransaction] = []
+    private(set) var money: [ShardMoney] = []
+    private var readsMoney = false
     private var unreadGroups: Set<GroupID>
     private var isHostRead = false
 
@@ -22,30 +24,35 @@ final class GatewaySnapshot: @unchecked Sendable {
     }
 
     /// Asks the nodes and the acquirer, and runs the world until the books of the given shards, or
-    /// of all, were read at their leaders, and the acquirer's.
+    /// of all, were read at their leaders, and the acquirer's. It outwaits faults and restores.
     static func read(
-        _ gateway: GatewayWorld, of groups: [GroupID]? = nil
+        _ gateway: GatewayWorld, of groups: [GroupID]? = nil, withMoney: Bool = false
     ) throws -> GatewaySnapshot {
-        let snapshot = GatewaySnapshot(of: groups ?? gateway.groups)
-        guard let host = gateway.host, let hostLoop = gateway.acquirer.incarnation?.loop else {
-            gateway.world.fail("a process that was mended is down")
-            return snapshot
+        let (world, end) = (gateway.world, gateway.calmTime + .seconds(30))
+        var patience = Duration.seconds(2)
+        while true {
+            let snapshot = GatewaySnapshot(of: groups ?? gateway.groups)
+            snapshot.readsMoney = withMoney
+            if let host = gateway.host, let loop = gateway.acquirer.incarnation?.loop {
+                loop.start(host) { host in
+                    snapshot.transactions = host.snapshot()
+                    snapshot.isHostRead = true
+                }
+            }
+            for node in gateway.nodes { snapshot.read(node) }
+            let isRead = try world.run(limit: world.elapsed + patience) {
+                snapshot.isHostRead && snapshot.unreadGroups.isEmpty
+            }
+            if isRead { return snapshot }
+            if gateway.calmTime >= end {
+                let reasons = snapshot.isHostRead ? try snapshot.obstacles(gateway) : ["no host"]
+                world.fail("the books could not be read: " + reasons.joined(separator: ", "))
+                return snapshot
+            }
+            // Ends its readers: other processes may have started since.
+            snapshot.unreadGroups = []
+            patience = min(patience * 2, .seconds(16))
         }
-        hostLoop.start(host) { host in
-            snapshot.transactions = host.snapshot()
-            snapshot.isHostRead = true
-        }
-        for node in gateway.nodes { snapshot.read(node) }
-        let limit = gateway.world.elapsed + .seconds(30)
-        let isRead = try gateway.world.run(limit: limit) {
-            snapshot.isHostRead && snapshot.unreadGroups.isEmpty
-        }
-        if !isRead {
-            gateway.world.fail(
-                "the books could not be read: "
-                    + (try snapshot.obstacles(gateway).joined(separator: ", ")))
-        }
-        return snapshot
     }
 
     /// What each node says of the shards that were not read.
@@ -62,14 +69,19 @@ final class GatewaySnapshot: @unchecked Sendable {
         guard let running = node.running, let loop = node.process.incarnation?.loop else { return }
         loop.start(running) { [self] running in
             while !unreadGroups.isEmpty {
-                for books in await running.servedBooks(of: unreadGroups) { add(books) }
+                for books in await running.servedBooks(of: unreadGroups) {
+                    add(
+                        books, readsMoney ? [await ShardMoney.read(beside: books, at: running)] : []
+                    )
+                }
                 await loop.sleep(for: .milliseconds(100))
             }
         }
     }
 
-    private func add(_ books: ShardBooks) {
+    private func add(_ books: ShardBooks, _ own: [ShardMoney]) {
         guard unreadGroups.remove(books.group) != nil else { return }
+        money += own
         payments += books.payments
         booksTotals += books.totals
         inFlightKeyCount += books.inFlightKeyCount

@@ -1,3 +1,4 @@
+import Chaos
 import Clearing
 import Gateway
 import Lifecycle
@@ -22,27 +23,25 @@ public struct RetentionScenario {
     }
 
     private let gateway: GatewayWorld
-    private let shop: MoneyShop
-    private let days: BusinessDays
+    private let client: ShopClient
     private var world: World { gateway.world }
     private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
 
-    public static func run(seed: UInt64, actCount: Int, speaksISO20022: Bool) throws -> Verdict {
-        var parameters = WorldParameters()
-        parameters.escapes = .failRun
-        return try World.simulate(seed: seed, parameters: parameters) { world in
-            let gateway = try GatewayWorld(world, nodeCount: 3, grows: false, hostForgets: false)
-            gateway.addMerchants(1)
-            let shop = MoneyShop(ShopClient(gateway))
-            let days = try BusinessDays(
-                gateway, shops: [shop], isMapped: false, speaksISO20022: speaksISO20022)
-            return try Self(gateway: gateway, shop: shop, days: days).play(actCount)
+    public static func run(seed: UInt64, size: Int, speaksISO20022: Bool) throws -> Verdict {
+        var cluster = ChaosCluster(nodeCount: 3)
+        cluster.options["iso20022"] = "\(speaksISO20022)"
+        var load = ChaosLoad([WorkloadPlan(.money, size: size)])
+        load.merchantCount = 2
+        let plan = ChaosScenario(name: "retention", seed: seed, cluster: cluster, load: load)
+        return try SimulatedChaos.play(plan) { run, seen in
+            try Self(gateway: run.gateway, client: ShopClient(run.gateway)).play(
+                after: seen.violations)
         }
     }
 
-    private func play(_ actCount: Int) throws -> Verdict {
-        let books = try trade(actCount)
-        var verdict = Verdict(rows: [try rows()], violations: try days.check(books).violations)
+    private func play(after violations: [String]) throws -> Verdict {
+        let books = try GatewaySnapshot.read(gateway)
+        var verdict = Verdict(rows: [try rows()], violations: violations)
         let balance = try funds()
         guard let held = books.payments.first.flatMap({ HoldSubject("\($0.id)") }) else {
             return verdict
@@ -62,20 +61,6 @@ public struct RetentionScenario {
         verdict.customerCounts = try jumpClocks()
         verdict.rows.append(try rows())
         return verdict
-    }
-
-    private func trade(_ actCount: Int) throws -> GatewaySnapshot {
-        gateway.start()
-        days.startBank()
-        try days.pass(days: 0)
-        for step in 1...actCount {
-            shop.act()
-            try world.run(for: .milliseconds(50))
-            if step.isMultiple(of: 20) { try days.pass(days: 1) }
-        }
-        try desk.wait("the shop's requests") { shop.client.openCount == 0 }
-        try days.close()
-        return try GatewaySnapshot.read(gateway)
     }
 
     /// Only the shards' test clock moves: the others would write a file for each day.
@@ -104,8 +89,8 @@ public struct RetentionScenario {
 
     private func jumpClocks() throws -> [Int] {
         let set = RetentionAsk.set(jurisdiction: "eu", .customers, days: DataKind.disputeDayCount)
-        shop.client.send("POST", "/v1/customers", "name=Ada")
-        try desk.wait("the customer") { shop.client.openCount == 0 }
+        client.send("POST", "/v1/customers", "name=Ada")
+        try desk.wait("the customer") { client.openCount == 0 }
         try order(set)
         let closed = gateway.otherMerchants[0].id
         _ = try desk.operate {
@@ -119,7 +104,7 @@ public struct RetentionScenario {
         for node in gateway.nodes { node.restart() }
         return try [.status, set].map { ask in
             try order(ask)
-            return try shop.client.list("/v1/customers").count
+            return try client.list("/v1/customers").count
         }
     }
 
@@ -138,7 +123,7 @@ public struct RetentionScenario {
     }
 
     private func funds() throws -> [Int64?] {
-        try shop.client.get("/v1/balance")["available"]?.elements.map { $0["amount"]?.integer }
+        try client.get("/v1/balance")["available"]?.elements.map { $0["amount"]?.integer }
             ?? []
     }
 

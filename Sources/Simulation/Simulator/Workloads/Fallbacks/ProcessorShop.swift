@@ -1,3 +1,4 @@
+import Payments
 import Primitives
 
 /// A shop whose customers pay, pass or leave challenges, and get refunds, by chance.
@@ -6,19 +7,24 @@ final class ProcessorShop {
     private unowned let gateway: GatewayWorld
     private let balancer: WorldBalancer
     private var orderCount = 0
-    private var payments: [String] = []
+    private var challengeCount = 0
     /// The payments that it was told have succeeded.
-    private(set) var sold: Set<String> = []
+    private(set) var sold: [(id: String, at: Duration)] = []
 
     private static let cards =
         Array(repeating: "visa", count: 6) + [
             "mastercard", "chargeDeclined", "threeDSecure2Required", "threeDSecure2Required",
         ]
 
-    init(_ gateway: GatewayWorld, _ balancer: WorldBalancer) {
-        self.gateway = gateway
-        self.balancer = balancer
-        client = ShopClient(gateway, origin: WorldBalancer.origin)
+    init(_ client: ShopClient, _ gateway: GatewayWorld, _ balancer: WorldBalancer) {
+        (self.client, self.gateway, self.balancer) = (client, gateway, balancer)
+    }
+
+    var isAtRest: Bool { client.openCount + challengeCount == 0 }
+
+    /// Nil for the payment of another shop.
+    func order(of payment: Payment) -> String? {
+        payment.terms.metadata.first { $0.value.hasPrefix(client.name + "-") }?.value
     }
 
     private func chance(_ count: Int, in total: Int) -> Bool {
@@ -28,13 +34,13 @@ final class ProcessorShop {
     /// Begins one thing, whatever is still in flight.
     func act() {
         let amount = Int64.random(in: 400...20_000, using: &client.random)
-        if chance(1, in: 4), let id = client.pick(payments) {
+        if chance(1, in: 4), let id = client.pick(sold)?.id {
             let part = chance(1, in: 2) ? "" : "&amount=\(amount / 4)"
             return client.send("POST", "/v1/refunds", "payment_intent=\(id)" + part)
         }
         orderCount += 1
         let body =
-            "amount=\(amount)&currency=usd&confirm=true&metadata[order]=\(orderCount)"
+            "amount=\(amount)&currency=usd&confirm=true&metadata[order]=\(client.name)-\(orderCount)"
             + "&capture_method=\(chance(1, in: 3) ? "manual" : "automatic")" + card
         client.send("POST", "/v1/payment_intents", body) { [self] in proceed($0, mayRetry: true) }
     }
@@ -48,9 +54,7 @@ final class ProcessorShop {
         guard let id = payment["id"]?.text else { return }
         let path = "/v1/payment_intents/\(id)"
         switch payment["status"]?.text {
-        case "succeeded":
-            payments.append(id)
-            sold.insert(id)
+        case "succeeded": sold.append((id, gateway.elapsed))
         case "requires_capture" where chance(1, in: 4), "requires_action" where chance(1, in: 5):
             client.send("POST", path + "/cancel", "")
             challenge(payment)
@@ -74,8 +78,10 @@ final class ProcessorShop {
             !url.hasPrefix(WorldBalancer.origin), chance(5, in: 6)
         else { return }
         let (passes, comesBack) = (chance(3, in: 4), chance(3, in: 4))
+        challengeCount += 1
         gateway.schedule(after: .milliseconds(Int64.random(in: 0...3000, using: &client.random))) {
-            [balancer] in
+            [self] in
+            challengeCount -= 1
             balancer.visit(url, form: passes ? "result=pass" : "result=fail", comesBack: comesBack)
         }
     }

@@ -1,6 +1,7 @@
 import Clearing
 import Connectors
 import Gateway
+import Links
 import Payments
 import Primitives
 import ProcessorHost
@@ -36,24 +37,33 @@ struct PaymentComparison {
         case unprovenClose = "close_unproven"
         /// A surplus's refund has come back, or the processor has refunded a part by itself.
         case refusedSurplus = "surplus_refused"
+        /// A bank's statement with a debit's return has overtaken the one with its credit.
+        case returnedFirst = "debit_returned_first"
     }
 
     let payment: Payment
     let theirs: [JournaledPayment]
     let breaks: [ClearingBreak]
-    let losesNotices: Bool
+    /// Those behind the links of its attempts.
+    let processors: [WorldProcessor]
     let isRestored: Bool
 
-    private var ours: Sums {
+    var losesNotices: Bool { processors.contains(where: \.hasLostNotices) }
+
+    func theirs(of attempt: Attempt) -> [JournaledPayment] {
+        theirs.filter { $0.attempt == attempt.trace.reference }
+    }
+
+    var ours: Sums {
         Sums(
             captured: payment.amountReceived, refunded: payment.amountRefunded,
             disputed: payment.disputes.reduce(0) { $1.status.holdsMoney ? $0 + $1.amount : $0 },
-            disputeCount: payment.disputes.count)
+            disputeCount: payment.disputes.count { $0.status.holdsMoney || $0.status == .won })
     }
 
     /// Money that came after the payment's end goes back, and only counts in `explained`.
     private var journaled: Sums {
-        let surpluses = payment.surpluses.map(\.credit.id)
+        let surpluses = payment.surpluses.map(\.credit.id) + returnedFirst.map(\.id)
         return theirs.filter { !surpluses.contains($0.id) }.reduce(into: Sums()) {
             $0.captured += $1.captured
             $0.refunded += $1.refunded
@@ -62,18 +72,19 @@ struct PaymentComparison {
         }
     }
 
-    /// The money that the batches have moved for the gateway, less that which breaks name.
-    private var explained: Int64 {
-        theirs.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.batched } - breaks.difference
+    private var returnedFirst: [JournaledPayment] {
+        payment.attempts.filter { if case .declined = $0.state { true } else { false } }
+            .flatMap(theirs(of:))
+            .filter {
+                $0.kind == .sepa && $0.captured > 0 && $0.disputed == $0.captured
+                    && $0.refunded == 0
+            }
     }
 
-    /// The fees that the merchant pays, less the part of disputes that the gateway bears.
-    var gatewayShare: Int64 {
-        // Where the sides differ for a cause, the fees are those of what the merchant was shown.
-        let billed = payment.isPaidToMerchant ? Sums() : mayDiffer ? ours : journaled
-        let loss = min(billed.disputed, max(0, unsent - explained))
-        return (isReturnedCredit ? 0 : min(billed.captured, MoneyChecks.fees.fixedMinorUnits))
-            + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) - loss
+    /// The money that the batches have moved for the gateway, less that which breaks name.
+    private var explained: Int64 {
+        let named = returnedFirst.isEmpty ? breaks : breaks.filter { $0.kind != .state }
+        return theirs.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.batched } - named.difference
     }
 
     /// Whether a copy has adopted money that went back whole. Like a surplus, it has no fee.
@@ -93,15 +104,6 @@ struct PaymentComparison {
         }
     }
 
-    /// The merchant's money in orders without a result. A break has to name it, and the balance
-    /// does not show it.
-    var unconfirmed: Int64 {
-        guard !payment.isPaidToMerchant else { return 0 }
-        var books = LedgerBalances()
-        for entry in payment.ledger { books.post(entry) { _ in true } }
-        return unsent - books.pending(.merchantPending) - books.pending(.merchantAvailable)
-    }
-
     private var isSurplusObstructed: Bool {
         let credits = payment.surpluses.map(\.credit.id)
         return theirs.contains { one in
@@ -113,6 +115,8 @@ struct PaymentComparison {
     }
 
     var causes: [Cause] {
+        // A host does nothing unasked, and takes every advice in the end.
+        guard !processors.isEmpty || isRestored else { return [] }
         let refunds = theirs.flatMap(\.lines).filter { $0.kind == .refund }
         let made = refunds.compactMap { ProcessorReference($0.reference)?.sequence }
         let isRefundUnmade = payment.effects.contains { effect in
@@ -135,7 +139,7 @@ struct PaymentComparison {
             (.unconfirmed, losesNotices && isWaitingForAdyen),
             (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
-            (.refusedSurplus, isSurplusObstructed),
+            (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
         ]
         return all.filter(\.1).map(\.0)
     }
@@ -148,7 +152,7 @@ struct PaymentComparison {
     }
 
     private var isWaitingForAdyen: Bool {
-        payment.attempts.contains { $0.trace.link == "adyen" }
+        processors.contains { $0.kind == .adyen }
             && (payment.nextEffect != nil || !payment.refundsAtProcessor.isEmpty)
     }
 
@@ -169,41 +173,82 @@ struct PaymentComparison {
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
-    /// Whether a capture that no notice or line had to tell has been adopted, and has no break yet.
-    /// The gateway may have found it only at the end of its hold.
-    var awaitsUntoldCapture: Bool {
-        losesNotices && theirs.contains { $0.isCapturedUnasked && $0.isElsewhere }
-            && payment.waits.contains { wait in
-                wait.wait == .settlement && !breaks.contains { $0.id == wait.breakID }
-            }
+    /// Whether a message is due, or waits for its answer.
+    var isSending: Bool {
+        payment.nextEffect?.state == .open || payment.attempts.last?.state == .pending
+            || payment.surpluses.contains(where: \.isDue) || payment.isDeferred
     }
 
-    var violation: String? { fault.map { "\($0); \(story)" } }
-
-    private var fault: String? {
-        let (ours, journaled) = (ours, journaled)
-        guard ours == journaled || mayDiffer else {
-            return "P2 \(payment.id) has \(ours), and its processor \(journaled)"
+    /// Whether Stripe may replay a 500 to its refund until the key expires.
+    var awaitsStripesKey: Bool {
+        guard let effect = payment.nextEffect, case .refund = effect.kind else { return false }
+        return processors.contains {
+            $0.kind == .stripe && $0.link.name == effect.trace.link
+                && $0.told.contains { $0.hasPrefix("500") }
         }
+    }
+
+    var difference: String? {
+        ours == journaled || mayDiffer
+            ? nil : "P2 \(payment.id) has \(ours), and its counterpart \(journaled)"
+    }
+
+    var fault: String? {
+        if let difference { return difference }
         let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
-        guard breaks.isEmpty || !causes.isEmpty else {
-            return "P2 \(payment.id) has a break without a cause"
+        guard breaks.isEmpty else {
+            let isCaused = causes.contains { cause in
+                cause != .unprovenClose || breaks.allSatisfy { $0.kind == .unproven }
+            }
+            return isCaused ? nil : "P2 \(payment.id) has a break without a cause"
         }
-        let isWaiting = payment.hasUnfinishedWork || payment.expires != nil || unconfirmed != 0
+        return nil
+    }
+
+    /// The waits that a break has to name once they are overdue.
+    var unreportedWaits: [PaymentWait] {
+        payment.waits.filter { wait in
+            // A processor takes a dispute's money at once, and may decide it in months.
+            guard let id = wait.breakID, wait.wait != .dispute else { return false }
+            return !breaks.contains { $0.id == id || wait.wait == .settlement }
+                && !(payment.isLive && wait.wait == .settlement)
+        }
+    }
+
+    /// Nil once it has ended and is settled, or waits with a break. A live payment may keep the
+    /// waits that only the real clock ends.
+    var unfinished: String? {
+        let isWaiting =
+            payment.isLive ? isSending : payment.hasUnfinishedWork || payment.expires != nil
         let isReported = breaks.contains { $0.id.hasPrefix("\(payment.id):unconfirmed") }
-        return isWaiting && !isReported ? "P3 \(payment.id) waits without a break" : nil
+        if isWaiting && !isReported || !unreportedWaits.isEmpty {
+            return
+                "P3 \(payment.id) waits without a break, for \(payment.waits.map(\.wait.rawValue))"
+        }
+        let isAtHost = payment.attempts.last?.arrangement == nil
+        let isDisputed = payment.disputes.contains { $0.status.isOpen }
+        if isAtHost, isDisputed { return "P3 \(payment.id) has an open dispute" }
+        // A capture that fails after its settlement is booked back as a receivable.
+        guard !payment.isLive, breaks.isEmpty, causes.isEmpty, isAtHost || payment.disputes.isEmpty
+        else { return nil }
+        let settled = payment.ledger.reduce(0) { $0 + $1.settledAmount }
+        return settled == ours.net ? nil : "P3 \(payment.id) has \(settled) of \(ours.net) settled"
     }
 
     var story: String {
         let there = theirs.map(\.story)
+        let attempts = payment.attempts.map {
+            "\($0.trace.reference) at \($0.trace.link) \("\($0.state)".prefix { $0 != "(" })"
+        }
         let effects = payment.effects.map { "\($0.kind) \($0.state)" }
         let refunds = payment.refunds.map { "\($0.amount) \($0.state)" }
         let disputes = payment.disputes.map { "\($0.amount) \($0.status)" }
-        return "there \(there); here \(payment.status), \(effects), refunds \(refunds), "
-            + "disputes \(disputes); breaks \(breaks.map(\.summary)); \(causes.map(\.rawValue))"
+        return "there \(there); here \(payment.status), \(attempts), \(effects), "
+            + "refunds \(refunds), disputes \(disputes), surpluses \(payment.surpluses.map(\.state)); "
+            + "breaks \(breaks.map(\.summary)); \(causes.map(\.rawValue))"
     }
 }
 

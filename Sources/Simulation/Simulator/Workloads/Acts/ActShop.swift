@@ -4,18 +4,21 @@ import Primitives
 /// A shop that pays, holds, captures, cancels and refunds by chance, and leaves some holds open.
 final class ActShop {
     let client: ShopClient
-    private let currency: String
+    let currency: String
     /// The method beside cards, if there is one.
     private let regional: Instrument.Kind?
     private var holds: [(id: String, amount: Int64)] = []
-    private var sales: [(id: String, amount: Int64)] = []
+    private(set) var amounts: Set<Int64> = []
+    private(set) var sales: [(id: String, amount: Int64)] = []
     /// The payments whose capture was answered with success, and the holds that were known to be
     /// dead when it was sent.
     private(set) var captures: [(payment: String, deadHolds: Set<String>)] = []
 
-    init(_ gateway: GatewayWorld, secretKey: String, currency: String, regional: Instrument.Kind?) {
-        (self.currency, self.regional) = (currency, regional)
-        client = ShopClient(gateway, origin: WorldBalancer.origin, secretKey: secretKey)
+    /// Above the amounts of other workloads, so that a processor's line shows whose it is.
+    static let amountMin: Int64 = 120_000
+
+    init(_ client: ShopClient, currency: String, regional: Instrument.Kind?) {
+        (self.client, self.currency, self.regional) = (client, currency, regional)
     }
 
     /// Begins one thing, whatever is still in flight.
@@ -35,13 +38,15 @@ final class ActShop {
 
     func pay() {
         // A quarter of it is whole shillings.
-        let amount = Int64.random(in: 10...100, using: &client.random) * 400
-        pay(amount, by: client.random.chance(1, in: 3) ? regional : nil)
+        let amount = Self.amountMin + Int64.random(in: 0...90, using: &client.random) * 400
+        pay(
+            amount, isRegional: client.random.chance(1, in: 3),
+            isHold: client.random.chance(1, in: 2))
     }
 
-    /// - Parameter kind: nil for a card.
-    func pay(_ amount: Int64, by kind: Instrument.Kind?) {
-        let capture = client.random.chance(1, in: 2) ? "manual" : "automatic"
+    func pay(_ amount: Int64, isRegional: Bool, isHold: Bool) {
+        amounts.insert(amount)
+        let (kind, capture) = (isRegional ? regional : nil, isHold ? "manual" : "automatic")
         let method =
             kind.map { "payment_method_types[]=\($0.name)&" + MethodShop.method($0) }
             ?? "payment_method=pm_card_visa&capture_method=\(capture)"

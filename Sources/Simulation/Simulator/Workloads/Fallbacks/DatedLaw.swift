@@ -9,13 +9,7 @@ struct DatedLaw {
     private let turn: Timestamp
 
     /// Installs the pack, with its turn in the middle of the next 15 seconds.
-    init(_ desk: SimulatedOperator, _ world: World) throws {
-        _ = try desk.operate { node in
-            _ = try await RuleBookStore(node).ruleBook()
-            return []
-        }
-        let now = WorldParameters().wallStart.advanced(
-            byMilliseconds: world.elapsed.wholeMilliseconds)
+    init(_ desk: SimulatedOperator, now: Timestamp) throws {
         let turn = Timestamp(milliseconds: (now.seconds + 12) * 1000)
         self.turn = turn
         _ = try desk.operate { node in
@@ -25,7 +19,7 @@ struct DatedLaw {
             try await RuleBookStore(node).changeRuleBook(.promote(pack.id))
             return []
         }
-        try world.run(for: .seconds(3))
+        try desk.gateway.world.run(for: .seconds(3))
     }
 
     private static func text(turn: Timestamp) -> RulePackText {

@@ -10,8 +10,11 @@ import Vault
 /// A list that names the holder of a shop's account while faults go on, and the check of the hold.
 // Proof: a world and all its loops run on one thread.
 final class SanctionsWatch: @unchecked Sendable {
-    private let desk: SimulatedOperator
-    private let days: BusinessDays
+    /// The name of no other workload's merchant.
+    static let holder = "Zorvak"
+
+    private unowned let run: SimulationRun
+    private var desk: SimulatedOperator { run.desk }
     private let merchant: MerchantID
     /// The test clock's day when an operator first saw the hit.
     private var heldOn: CivilDay?
@@ -19,25 +22,28 @@ final class SanctionsWatch: @unchecked Sendable {
     /// The payouts that were due while the nodes lacked the list.
     private(set) var waitedCount = 0
 
-    init(_ gateway: GatewayWorld, _ days: BusinessDays) {
-        (desk, self.days, merchant) = (SimulatedOperator(gateway: gateway), days, gateway.merchant)
+    init(_ merchant: MerchantID, _ run: SimulationRun) {
+        (self.merchant, self.run) = (merchant, run)
     }
+
+    /// The copy may lack the list.
+    func didRestore() { heldOn = nil }
 
     /// Before the faults: an account that is in use.
     func begin() throws {
         let plan = PayoutPlan(owner: MerchantMode(merchant: merchant, isLive: false))
         _ = try desk.operate {
             _ = try await MoneyOperations($0).change(
-                plan, schedule: nil, account: ("110000000/000123456789", "Shop", nil))
+                plan, schedule: nil, account: ("110000000/000123456789", Self.holder, nil))
             return []
         }
-        try days.pass(days: BankAccount.waitingDayCount)
+        try BookClosing(run).passDay(BankAccount.waitingDayCount)
     }
 
     /// Tries to install a further list, and to look at the hits.
     func act(at step: Int) {
         let party = ListedParty(
-            number: 1, kind: .organization, programs: "\(step)", names: ["SHOP"])
+            number: 1, kind: .organization, programs: "\(step)", names: [Self.holder.uppercased()])
         desk.begin { node in
             let pack = try PackFile(
                 .sanctions, date: CivilDay(node.now), entryCount: 1,
@@ -52,8 +58,8 @@ final class SanctionsWatch: @unchecked Sendable {
             let cases = try await MoneyOperations(node).sanctions(.cases(of: self.merchant))
                 .flatMap(\.cases)
             guard let found = cases.first else { return }
-            self.hitCount = max(self.hitCount, found.hits.count { $0.name == "Shop" })
-            self.heldOn = self.heldOn ?? CivilDay(node.now).advanced(by: self.days.dayCount)
+            self.hitCount = max(self.hitCount, found.hits.count { $0.name == Self.holder })
+            self.heldOn = self.heldOn ?? self.run.calendar.today
         }
     }
 
@@ -63,11 +69,11 @@ final class SanctionsWatch: @unchecked Sendable {
             act(at: 0)
             return heldOn != nil
         }
-        try days.pass(days: 4)
+        try BookClosing(run).passDay(4)
         let missing = try installWithoutContent()
         try clearHits()
         // The faults may have delayed a change of the account until today.
-        try days.pass(days: BankAccount.waitingDayCount)
+        try BookClosing(run).passDay(BankAccount.waitingDayCount)
         var found = hitCount == 1 ? [] : ["one name has \(hitCount) hits"]
         let lastArrival = heldOn?.advanced(by: 1).start.seconds ?? 0
         for payout in try shop.list("/v1/payouts")
