@@ -2,9 +2,9 @@ import CSwiftHooks
 
 /// A blocking script with a stack of its own, on the world's thread. Wherever it would run the
 /// world, it is suspended instead. So scripts run side by side, in an order that the seed decides.
-final class Fiber {
+package final class Fiber {
     let name: String
-    private(set) var isDone = false
+    package private(set) var isDone = false
     /// The subject of its present wait, for the report of a run that does not end.
     var awaited: String?
     /// Ends its suspension before the timer does.

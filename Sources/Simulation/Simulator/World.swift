@@ -129,7 +129,7 @@ public final class World: @unchecked Sendable {
 
     /// Begins a script beside the others, in a later step of this instant. Its error fails the run.
     @discardableResult
-    func spawn(_ name: String, _ script: @escaping () throws -> Void) -> Fiber {
+    package func spawn(_ name: String, _ script: @escaping () throws -> Void) -> Fiber {
         let fiber = fibers.add(name) { [unowned self] in
             guard failure == nil else { return }
             do {

@@ -112,20 +112,19 @@ final class EventChecks {
     private func deliveryFaults(_ payments: [Payment]) throws -> [String] {
         let newest = max(listed[0].keys.max() ?? 0, book.deliveries.keys.max() ?? 0)
         guard newest > 0 else { return [] }
+        // A restore leaves a gap in the numbers, and so do events that expire within one jump.
+        let floor = newestAtOpening ?? (horizon > run.world.parameters.wallStart ? book.first : nil)
         var missing: [UInt64] {
-            listed[0].keys.filter { $0 > newestAtOpening ?? .max && book.deliveries[$0] == nil }
-                .sorted()
+            listed[0].keys.filter { $0 > floor ?? 0 && book.deliveries[$0] == nil }.sorted()
         }
         let end = run.world.elapsed + Self.deliveryMax
-        while newestAtOpening == nil ? !book.isWhole(through: newest) : !missing.isEmpty,
+        while floor == nil ? !book.isWhole(through: newest) : !missing.isEmpty,
             run.world.elapsed < end
         {
             try run.world.run(for: .milliseconds(500))
         }
-        guard newestAtOpening != nil else {
-            return book.violations(newest: newest, payments: payments)
-        }
+        guard floor != nil else { return book.violations(newest: newest, payments: payments) }
         return book.faults.map { "P8 \($0)" }
-            + (missing.isEmpty ? [] : ["P8 events \(missing.prefix(5)) of the copy never came"])
+            + (missing.isEmpty ? [] : ["P8 the listed events \(missing.prefix(5)) never came"])
     }
 }

@@ -19,6 +19,9 @@ struct ProgressChecks {
         let faults = run.chaos.lasting
         guard LastingFaults(faults, after: run.chaos.begun, in: run.scenario.cluster).allowPayments
         else { return run.count("lasting_faults_stop_payments") }
+        _ = try run.world.run(limit: run.world.elapsed + .seconds(30)) {
+            !run.operations.isRestoring
+        }
         let names = faults.map { "\($0.fault.rawValue) of \($0.subject)" }.joined(separator: ", ")
         try require(inARow: 3, "with a quorum and a link left, under \(names)", firstAmount: 92_000)
     }

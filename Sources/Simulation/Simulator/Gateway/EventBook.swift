@@ -28,7 +28,7 @@ package final class EventBook {
     /// The `charge.refunded` in front of each canceled hold, which only older API versions get.
     private var skipped: Set<UInt64> = []
     /// The lowest number in `deliveries`.
-    private var first: UInt64?
+    private(set) var first: UInt64?
 
     package init() {}
 

@@ -19,6 +19,9 @@ final class SimulatedHooks: @unchecked Sendable {
     }
 
     var trouble: Trouble?
+    /// Set in a world in which days pass.
+    var testClock: (() -> Timestamp)?
+    fileprivate var failingSince: Int64?
     /// Whether the server accepts each event at once, and only counts it.
     var onlyCounts = false
     fileprivate(set) var countedCount = 0
@@ -39,6 +42,16 @@ final class SimulatedHooks: @unchecked Sendable {
         self.world = world
         self.failureCountMax = failureCountMax
         seed = derivedSeed(world.seed, name)
+    }
+
+    /// A jump of the clock would turn a failure of seconds into one of days, after which Sunny
+    /// rightly gives an event up. So the server has recovered by then.
+    fileprivate func hasFailedForDays(_ body: [UInt8]) -> Bool {
+        guard let now = testClock?().milliseconds, let created = JSONText(body)?["created"]?.integer
+        else { return false }
+        let since = min(failingSince ?? now, created * 1000)
+        failingSince = since
+        return now - since > 2 * CivilDay.milliseconds
     }
 
     fileprivate enum Behavior {
@@ -85,19 +98,20 @@ struct SimulatedHookSender: WebhookSender {
             return .status(200)
         }
         let event = number("Sunny-Event-Number")
+        var answer = WebhookAnswer.failed("no answer in time")
+        var isAccepted = false
         switch hooks.behavior(event) {
-        case .silence:
-            await loop.sleep(for: .seconds(20))
-            return .failed("no answer in time")
+        case .silence: await loop.sleep(for: .seconds(20))
         case .answer(let pause, let status):
             await loop.sleep(for: pause)
-            // The answer may not reach a node that has ended meanwhile; the message was there.
-            if status == 200 {
-                hooks.book.receive(event, number("Sunny-Previous-Event-Number"), post.body)
-                hooks.didReceive(post.body)
-            }
-            return .status(status)
+            (answer, isAccepted) = (.status(status), status == 200)
         }
+        guard isAccepted || hooks.hasFailedForDays(post.body) else { return answer }
+        // The answer may not reach a node that has ended meanwhile; the message was there.
+        hooks.book.receive(event, number("Sunny-Previous-Event-Number"), post.body)
+        hooks.didReceive(post.body)
+        hooks.failingSince = nil
+        return .status(200)
     }
 
     func obstacle(to url: String) async -> String? { nil }

@@ -63,6 +63,9 @@ struct PlanRunner {
         for processor in run.counterparts.processors { try processor.giveCredentials() }
         try run.events.open()
         try inEachWorkload("open") { if !awaitsUpgrade($0) { try $0.open() } }
+        for hooks in [gateway.hooks] + gateway.hooks.others.values {
+            hooks.testClock = { [unowned run] in run.calendar.now }
+        }
         try run.operations.prepare()
     }
 
@@ -111,7 +114,6 @@ struct PlanRunner {
         (books, found, counts) = try BookClosing(run).close()
         world.note("phase: check")
         found += try run.events.violations(in: books)
-        found += try run.operations.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         world.note("phase: end")

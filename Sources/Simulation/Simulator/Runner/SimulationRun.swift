@@ -31,7 +31,7 @@ final class SimulationRun {
         joins = 500...max(500, scenario.load.duration.wholeMilliseconds / 2)
         (gateway.folders, archive.isFaulty) = (folders, false)
         counterparts.balancer.mayBeStale = scenario.has(.clockJump) || scenario.has(.clockDrift)
-        let faults: [ChaosFault] = [.backup, .restore, .archiveDown, .archiveFaulty]
+        let faults: [ChaosFault] = [.backup, .restore, .archiveDown, .archiveFaulty, .keyringDown]
         if faults.contains(where: scenario.has) { keepBackups() }
         try OperatorFiles.apply(to: self)
         namedWorkloads = try WorkloadRegistry.workloads(of: self)
@@ -47,7 +47,10 @@ final class SimulationRun {
 
     // MARK: Before the start
 
-    func keepBackups() { gateway.archive = archive }
+    func keepBackups() {
+        gateway.archive = archive
+        for node in gateway.nodes { node.keyringStore = operations.keyringStore }
+    }
 
     /// Adds a change to the configuration of all nodes, also of restored copies.
     func adjust(_ change: @escaping (inout NodeConfiguration) -> Void) {

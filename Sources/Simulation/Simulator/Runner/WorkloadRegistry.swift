@@ -13,7 +13,9 @@ enum WorkloadRegistry {
         if load.deviceCount > 0 {
             all.append(("load.devices", DeviceWorkload(run, count: load.deviceCount)))
         }
-        for plan in load.workloads { all.append((plan.name, try maker(of: plan.kind)(plan, run))) }
+        for plan in run.scenario.impliedRetries.map({ [$0] }) ?? load.workloads {
+            all.append((plan.name, try maker(of: plan.kind)(plan, run)))
+        }
         return all
     }
 
