@@ -129,7 +129,7 @@ struct BookClosing {
             $0.batched != 0 && $0.attempt != nil && !known.contains($0.id)
         }
         guard isInDoubt || waits || isLost else { return }
-        try run.calendar.skip(.seconds((isInDoubt ? 8 : 3) * 86_400))
+        run.calendar.skip(.seconds((isInDoubt ? 8 : 3) * 86_400))
         try run.world.run(for: Self.liveReading)
     }
 

@@ -3,6 +3,7 @@ import BackOffice
 import Clearing
 import Dialects
 import ISO8583
+import ISO8583Connector
 import Links
 import Payments
 import Processors

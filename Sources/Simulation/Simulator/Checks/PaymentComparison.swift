@@ -247,7 +247,8 @@ struct PaymentComparison {
         let refunds = payment.refunds.map { "\($0.amount) \($0.state)" }
         let disputes = payment.disputes.map { "\($0.amount) \($0.status)" }
         return "there \(there); here \(payment.status), \(attempts), \(effects), "
-            + "refunds \(refunds), disputes \(disputes), surpluses \(payment.surpluses.map(\.state)); "
+            + "refunds \(refunds), disputes \(disputes), "
+            + "surpluses \(payment.surpluses.map(\.state)); "
             + "breaks \(breaks.map(\.summary)); \(causes.map(\.rawValue))"
     }
 }

@@ -1,5 +1,6 @@
 import Clearing
 import Links
+import Payments
 import Primitives
 import ProcessorHost
 import Processors

@@ -40,7 +40,8 @@ final class ProcessorShop {
         }
         orderCount += 1
         let body =
-            "amount=\(amount)&currency=usd&confirm=true&metadata[order]=\(client.name)-\(orderCount)"
+            "amount=\(amount)&currency=usd&confirm=true"
+            + "&metadata[order]=\(client.name)-\(orderCount)"
             + "&capture_method=\(chance(1, in: 3) ? "manual" : "automatic")" + card
         client.send("POST", "/v1/payment_intents", body) { [self] in proceed($0, mayRetry: true) }
     }
