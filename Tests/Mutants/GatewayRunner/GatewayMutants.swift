@@ -130,9 +130,10 @@ private enum PlayedWorld: String, CaseIterable {
                 return try VersionScenario.run(seed: seed).first
             case .rotation:
                 return try RotationScenario.run(seed: seed).first
-            case .money: return try MoneyScenario.run(seed: seed).violations.first
-            case .processors: return try ProcessorScenario.run(seed: seed).violations.first
-            case .acts: return try ActScenario.run(seed: seed).violations.first
+            case .money: return try SimulatedChaos.verdict(.money(seed: seed)).violations.first
+            case .processors:
+                return try SimulatedChaos.verdict(.processors(seed: seed)).violations.first
+            case .acts: return try SimulatedChaos.verdict(.acts(seed: seed)).violations.first
             case .restore: return try RestoreScenario.run(seed: seed).violations.first
             case .explored:
                 // Every seed is the same; the third is the first that is played without a bug.
