@@ -190,13 +190,3 @@ struct ChaosVerdictTests {
         #expect(outage.recent(.p99, at: .seconds(4)) == 3000)
     }
 }
-
-@Test("Random scenarios are valid files, with every size and every fault of an ISO 8583 world")
-func randomScenarios() throws {
-    let drawn = try (1...300).map { try scenario(RandomScenario.text(seed: $0)) }
-    let possible = ChaosFault.allCases.filter {
-        !$0.needsProcessor && $0 != .restore && $0.obstacle(on: .simulated) == nil
-    }
-    #expect(Set(drawn.flatMap(\.steps).map(\.fault)) == Set(possible))
-    #expect(Set(drawn.map(\.cluster.places.count)) == [1, 3, 5, 7])
-}

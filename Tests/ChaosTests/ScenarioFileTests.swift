@@ -30,10 +30,9 @@ struct ScenarioFileTests {
         #expect(try obstacle("", "", on: .proxy) == "")
         #expect(try obstacle(", devices: 3", ", by: 5s", on: .simulated) == "")
         #expect(try obstacle("", ", by: 5s", on: .proxy).contains("only in virtual time"))
-        #expect(try obstacle(", devices: 4", "", on: .simulated).contains("240 sales"))
-        #expect(try obstacle(", retries: 1", "", on: .simulated).contains("load.retries"))
-        let split = "}, {fault: split, at: 2s"
-        #expect(try obstacle("", split, on: .simulated).contains("split cannot join"))
+        #expect(try obstacle(", subscriptions: 4", "", on: .proxy).contains("load.subscriptions"))
+        #expect(try obstacle(", workloads: [money]", "", on: .host).contains("load.workloads"))
+        #expect(try obstacle(", retries: 1", "}, {fault: split, at: 2s", on: .simulated) == "")
     }
 
     /// Steps or other lines, and what the refusal says with its place.
@@ -54,9 +53,14 @@ struct ScenarioFileTests {
             ),
             ("cluster: {nodes: [eu], edges: 1}", "edges need a cluster", "three nodes"),
             (
-                "load: {devices: 1}\nsteps:\n  - {fault: upgrade, target: every node, at: 5s}",
-                "has no edges or devices", "load.devices"
+                "load:\n  workloads:\n    - money\n    - acts", "test.yaml:6: load.workloads[1]",
+                "add stripe or adyen"
             ),
+            ("load: {workloads: [money, money]}", "has money twice", "another merchant"),
+            ("load: {workloads: [{kind: money, law: true}]}", "no such option", "sanctions"),
+            ("steps: [{fault: day-end, by: 36h, at: 1s}]", "whole days", ""),
+            ("steps: [{fault: split, count: 2, at: 1s}]", "this step has none", "leave it out"),
+            ("steps: [{fault: acquirer-silent, link: pix, count: 1, at: 1s}]", ": iso8583", ""),
             (
                 "steps:\n  - {fault: split, target: leader, at: 5s}", "split needs none",
                 "leave it out"
@@ -116,8 +120,8 @@ struct ScenarioFileTests {
             ),
             (
                 "steps:\n  - {fault: acquirer-silent, at: 1s, for: 5s}\n"
-                    + "  - {fault: acquirer-twice, at: 2s, for: 1s}",
-                "acquirer-twice cannot happen while acquirer-silent does", "let one begin after"
+                    + "  - {fault: acquirer-silent, at: 2s, for: 1s}",
+                "acquirer-silent cannot happen while acquirer-silent does", "let one begin after"
             ),
             (
                 "load: {rate: 100/s}\nsteps:\n  - {fault: spike, by: 20x, at: 1s, for: 5s}",
@@ -150,25 +154,14 @@ struct ScenarioFileTests {
             ),
             (
                 "cluster: {nodes: [eu], acquirers: [adyen, adyen]}",
-                "one acquirer for cards, or stripe or adyen", "[stripe, adyen]"
+                "a short name of its own", "name: second"
             ),
             ("cluster: {nodes: [eu], acquirers: [pix]}", "one acquirer for cards", "stripe"),
-            (
-                "cluster: {nodes: [eu], acquirers: [adyen, sepa]}\n"
-                    + "steps:\n  - {fault: backup, at: 1s}",
-                "only the shops of a restore pay by sepa", "fault: restore"
-            ),
-            (
-                "cluster: {nodes: [eu, us, ap], acquirers: [adyen, pix]}\n"
-                    + "load: {webhooks: false, devices: 1}\nsteps:\n  - {fault: restore, at: 1s}",
-                "devices sell only by card", "load.devices"
-            ),
             ("steps:\n  - {fault: reset, target: leader, when: noon}", "no leader or", ""),
             ("load: {mix: {replays: 100%}}\nsteps: []", "0% to 50%", ""),
             ("load: {stored: 9999999999999999GB}\nsteps: []", "1MB to 20GB", ""),
             ("cluster: {nodes: [\"a: b\"]}\nsteps: []", "regions in lower case", ""),
-            ("steps: []", "1 to 50 steps", "fault: kill"),
-            ("cluster: {nodes: [eu, us]}\nsteps: []", "1, 3, 5 or 7 nodes", ""),
+            ("cluster: {nodes: []}", "1 to 9 nodes", ""),
             (
                 "cluster: {nodes: [eu, us, ap], round_trips: [eu mars 5ms]}\nsteps: []",
                 "two regions of the cluster and a time", ""

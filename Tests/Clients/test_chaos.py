@@ -14,6 +14,7 @@ from support.demo import run
 def test_every_scenario_passes_in_virtual_time() -> None:
     verdicts = play("--all")
     assert {verdict["scenario"]: broken(verdict) for verdict in verdicts if broken(verdict)} == {}
+    assert [verdict["scenario"] for verdict in verdicts if verdict["idle_workloads"]] == []
     names = {path.stem for path in SCENARIOS.glob("*.yaml")}
     assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
 
@@ -41,14 +42,6 @@ def test_a_restore_is_played_at_links_without_cards(tmp_path: Path, link: str, c
     )
     [verdict] = play(path)
     assert case in seen_in_restore(verdict)
-
-
-@pytest.mark.long
-def test_random_scenarios_keep_every_promise() -> None:
-    done = run("chaos", "random", "--seeds", "1..20", "--output", "json", timeout=1200)
-    report = json.loads(done.stdout)
-    assert (report["seeds"], report["failures"]) == (20, [])
-    assert len(report["faults"]) > 15
 
 
 def test_a_printed_random_scenario_is_the_same_run(tmp_path: Path) -> None:

@@ -7,6 +7,9 @@ import Glibc
 import Simulator
 
 extension PlanOutcome {
+    /// Set once, before the first child. The backtrace of a trap would take longer than its run.
+    private static let withoutBacktraces = setenv("SWIFT_BACKTRACE", "enable=no", 1)
+
     static func play(
         _ plan: ChaosScenario, onTraceLine: (@Sendable (String) -> Void)? = nil
     ) -> PlanOutcome {
@@ -20,12 +23,9 @@ extension PlanOutcome {
     /// Plays a plan in a process of its own: a trap ends its process, and the tasks of killed
     /// nodes can never be freed.
     static func playApart(_ plan: ChaosScenario) throws(CommandFailure) -> PlanOutcome {
-        // The backtrace of a trap would take longer than the run.
-        let words = ["SWIFT_BACKTRACE=enable=no", Program.own, "chaos", "trial"]
-        guard
-            let (code, output) = ChildProcess.run(
-                "/usr/bin/env", words + [ScenarioWriter.text(plan)]), code != 126, code != 127
-        else {
+        _ = withoutBacktraces
+        let words = ["chaos", "trial", ScenarioWriter.text(plan)]
+        guard let (code, output) = ChildProcess.run(Program.own, words) else {
             throw CommandFailure(
                 .unavailable, "no process can be started for \(plan.name)", at: Program.own,
                 remedy: "check the limits of memory and processes, or lower --jobs")

@@ -31,7 +31,8 @@ struct ShrunkFile: Encodable {
     }
 
     var line: String {
-        "shrunk to \(steps) \(steps == 1 ? "step" : "steps"): sunny chaos run \(ChaosPlayer.shellWord(path))"
+        "shrunk to \(steps) \(steps == 1 ? "step" : "steps"): "
+            + "sunny chaos run \(ChaosPlayer.shellWord(path))"
     }
 
     private func write(_ plan: ChaosScenario, _ violation: String) throws(CommandFailure) {
