@@ -10,6 +10,8 @@ public enum RestoreCase: String, CaseIterable, Sendable {
     case lostCancels = "lost_cancels"
     /// A payer pays a canceled Pix, and the original returns that, all ahead of its archive.
     case returnedCredit = "returned_credit"
+    /// In place of all others: two lost charges that only Adyen's report shows.
+    case unreportedCharges = "unreported_charges"
     case originalReturned = "original_returned"
     case returnedDuringAdoption = "original_returned_during_adoption"
     /// The original returns while the archive is down.
@@ -39,6 +41,15 @@ extension WorkloadSpec {
             }
             if !cases.isEmpty, !workload.isAimed {
                 return PlanRefusal("with describes an aimed restore", remedy: "write aimed: true")
+            }
+            let isUndisturbed =
+                plan.cluster.acquirers == [.adyen] && plan.steps.isEmpty
+                && plan.load.workloads.count == 1
+            if cases.contains(RestoreCase.unreportedCharges.rawValue), !isUndisturbed {
+                return PlanRefusal(
+                    "unreported_charges expects exact answers of Adyen",
+                    remedy: "write cluster.acquirers: [adyen], and remove steps and other workloads"
+                )
             }
             let hasPix = links.contains { $0.kind == .pix && !$0.options.flag("archive_first") }
             return hasPix || !cases.contains(RestoreCase.returnedCredit.rawValue)

@@ -101,6 +101,12 @@ final class Operations {
             + doubts().map { "P3 the window at \($0) stays open" }
     }
 
+    /// Entries that count as archived, and are not. A restore's caller may have removed some.
+    func violations(in books: Books) throws -> [String] {
+        guard restoreCount == 0, let node = run.gateway.servingNodes.first else { return [] }
+        return try run.gateway.archive?.holes(seenBy: run.gateway.nodes[node]) ?? []
+    }
+
     private func end(days: Int) throws {
         try run.calendar.pass(days: Int64(days))
         for processor in run.counterparts.processors { processor.tell("settle") }

@@ -68,7 +68,7 @@ final class OperatorOrders: @unchecked Sendable {
     func rotateKey() -> () -> Bool {
         let old = gateway.nodes.map(\.keys.sealingVersion).max() ?? 0
         return pursue("the key rotation") { [self] node, progress in
-            let members = gateway.topology.members.map(\.name)
+            let members = gateway.topology.nodes.map(\.name)
             let keyrings = gateway.nodes.filter { members.contains($0.process.name) }
                 .map(\.keys.keyring)
             guard !keyrings.isEmpty else { return }

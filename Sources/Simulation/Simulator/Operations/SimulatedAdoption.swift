@@ -2,6 +2,7 @@ import Acquirer
 import Clearing
 import Connectors
 import ISO8583
+import ISO8583Connector
 import Lifecycle
 import Links
 import Node

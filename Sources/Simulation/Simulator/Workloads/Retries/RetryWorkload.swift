@@ -43,8 +43,16 @@ final class RetryWorkload: Workload {
                 links: kinds)
         }
         poller = EventPoller(run.gateway, run.client(for: plan))
+        // A workload may also use the merchant after its own, and `growth` uses all.
+        let (load, own) = (run.scenario.load, run.merchant(of: plan).id)
+        let isShared = load.workloads.contains { other in
+            other != plan
+                && (other.kind == .growth
+                    || (0...1).contains { run.merchant(of: other, offset: $0).id == own })
+        }
+        let isShopBusy = load.hasWebhooks || load.deviceCount + load.subscriptionCount > 0
         till =
-            run.isAlone(plan)
+            !isShared && load.paymentsInTenSeconds == 0 && (plan.merchant > 1 || !isShopBusy)
             ? SimulatedDevice(
                 run.gateway, name: "till", seed: random.next(),
                 secretKey: run.merchant(of: plan).secretKey) : nil
@@ -75,6 +83,9 @@ final class RetryWorkload: Workload {
     }
 
     func play() throws {
+        if let adyen = run.counterparts.processor(.adyen), plays(.unreportedCharges) {
+            return try UnreportedCharges(run: run, client: shops[0].client, adyen: adyen).play()
+        }
         if plan.isAimed { return try loseCluster() }
         let stepCount = 12 * plan.size
         let pause = run.scenario.load.duration / stepCount
