@@ -4,6 +4,7 @@ extension WorkloadSpec {
         options: [
             PlanOption("loses_notices", .flag, "its aimed faults also drop notices"),
             PlanOption("strand", .flag, "nodes are cut off and die while they take a notice"),
+            PlanOption("each_fault", .flag, "each bad answer of the first link meets one sale"),
             PlanOption("rule", .flag, "a routing rule keeps all sales at the first link"),
             PlanOption("law", .flag, "a rule pack binds all payments, and its threshold falls"),
         ],
@@ -14,8 +15,18 @@ extension WorkloadSpec {
                     "fallbacks needs two links for cards in test mode",
                     remedy: "write cluster.acquirers: [stripe, adyen]")
             }
-            guard workload.options.flag("law") else { return nil }
             let isAlone = plan.load.workloads.count == 1 && plan.load.paymentsInTenSeconds == 0
+            let areProcessors = plan.cluster.links.allSatisfy {
+                $0.kind != .iso8583 && $0.takesTestCards
+            }
+            if workload.options.flag("each_fault"),
+                !(isAlone && areProcessors && plan.steps.isEmpty)
+            {
+                return PlanRefusal(
+                    "each_fault knows the outcomes of its own faults at two processors only",
+                    remedy: "use [stripe, adyen] or [adyen, stripe], without steps or other load")
+            }
+            guard workload.options.flag("law") else { return nil }
             return isAlone && links.contains { $0.name == "adyen" }
                 ? nil
                 : PlanRefusal(

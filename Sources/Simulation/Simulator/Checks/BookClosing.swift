@@ -41,7 +41,8 @@ struct BookClosing {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)
                 let counts = causes.map { ("break_\($0.rawValue)", 1) }
                 return (
-                    books, found + open.map { "P3 the books do not close: \($0)" },
+                    books,
+                    found + open.map { "P3 the books do not close: \($0.trimmingPrefix("P3 "))" },
                     staff.counts.merging(counts, uniquingKeysWith: +)
                 )
             }

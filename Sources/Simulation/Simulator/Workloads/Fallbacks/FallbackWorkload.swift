@@ -17,6 +17,7 @@ final class FallbackWorkload: Workload {
     private var law: DatedLaw?
     /// The only link that a routing rule leaves to sales.
     private var salesLink: String?
+    private var tableFaults: [String] = []
     private var isPlaying = false
     private var stallMax = Duration.zero
     private(set) var counts: [String: Int] = [:]
@@ -49,6 +50,11 @@ final class FallbackWorkload: Workload {
     }
 
     func play() throws {
+        if plan.options.flag("each_fault") {
+            var table = FaultTable(run, shop.client)
+            (tableFaults, counts["each_fault_met"]) = (try table.play(), 1)
+            return
+        }
         isPlaying = true
         for _ in 0..<10 * plan.size {
             if plan.isAimed, random.chance(1, in: 2) { disturb() }
@@ -72,7 +78,7 @@ final class FallbackWorkload: Workload {
         counts.merge(law?.counts(of: payments) ?? [:], uniquingKeysWith: +)
         for name in own.flatMap(Self.paths) { counts[name, default: 0] += 1 }
         counts["fallback_order"] = own.count
-        var found = payments.compactMap { law?.fault(of: $0) }
+        var found = tableFaults + payments.compactMap { law?.fault(of: $0) }
         if Set(payments.map(shop.order)).count != payments.count {
             found.append("P2 an order has two payments")
         }

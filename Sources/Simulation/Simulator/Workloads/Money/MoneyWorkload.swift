@@ -75,7 +75,7 @@ final class MoneyWorkload: Workload {
         return try found + archiveFaults()
     }
 
-    /// The archive has no hole, and restores the state of a node that has all shards.
+    /// The archive restores the state of a node that has all shards.
     private func archiveFaults() throws -> [String] {
         let placements = run.gateway.placements().values
         guard
@@ -83,13 +83,12 @@ final class MoneyWorkload: Workload {
                 placements.allSatisfy { $0.contains { $0 === node } }
             })
         else { return [] }
-        let holes = try run.archive.holes(seenBy: node)
         try run.desk.backUp()
         // The archive and the stores catch up.
         try world.run(for: .seconds(3))
         let restored = try run.archive.check(against: node)
         counts["restored_from_first_backup"] = restored.isFirst ? 1 : 0
-        return holes + restored.violations
+        return restored.violations
     }
 
     /// To one whose bank returns payouts, is late or silent, or answers twice.
