@@ -46,7 +46,7 @@ LONGEST = [
     *("processor_books", "stripe_js", "crashes", "releases", "privacy", "console", "settlement"),
     *("processor_faults", "operators", "growth", "hsms", "evidence", "reports", "till", "canary"),
     *("restore_splits", "rule_packs", "devices", "vault", "retention", "lifecycle", "totals"),
-    *("till_hour", "telemetry", "acquirer_silence", "sample_demo"),
+    *("till_hour", "telemetry", "acquirer_silence", "sample_demo", "chaos_deployed"),
 ]
 
 # The folders that are given back, each with how many tests had failed when it was lent.

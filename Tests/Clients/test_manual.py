@@ -9,20 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from support.machines import ROOT, Network, commands, write_package
+from support.machines import PREPARATION, ROOT, Network, commands, write_package
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
 NODES = {"eu-1": 1, "eu-2": 2, "eu-3": 3}
-
-# The page's "Before you begin".
-PREPARATION = """
-echo 10.0.0.10 pay.example.com > /etc/hosts
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pay.example.com \\
-    -addext subjectAltName=DNS:pay.example.com -keyout api.key -out api.crt
-export CURL_CA_BUNDLE=api.crt
-"""
 
 # Additions to the pages' commands. A restore waits for three rounds of the archive, and adoption
 # for one and a half of the links' echo: by default half a minute each. The host gets the folder

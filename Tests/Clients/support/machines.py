@@ -20,6 +20,14 @@ PATH = "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # Ends the loops of a page that wait for something.
 SCRIPT_SECONDS = 600
 
+# The production guide's "Before you begin".
+PREPARATION = """
+echo 10.0.0.10 pay.example.com > /etc/hosts
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pay.example.com \\
+    -addext subjectAltName=DNS:pay.example.com -keyout api.key -out api.crt
+export CURL_CA_BUNDLE=api.crt
+"""
+
 BOOT = """
 mkdir -p etc work lib root
 mount -t overlay -o lowerdir=/etc,upperdir=etc,workdir=work overlay /etc
@@ -30,7 +38,8 @@ for path in /run /dev/shm /var/log; do mount -t tmpfs -o mode=1777 tmpfs $path; 
 mkdir -p "${PWD%/*}"
 mount --no-canonicalize --bind .. "${PWD%/*}"
 cp -R "$STAND_INS" /run/bin
-touch /run/bin/sunny
+touch /run/bin/sunny /run/bin/sunny-lab
+mount --bind "$PROGRAM-lab" /run/bin/sunny-lab
 mount --bind "$PROGRAM" /run/bin/sunny
 ip link set lo up
 read -r pid _ < /proc/self/stat
