@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
     func seeds() throws {
         var seen: Set<String> = []
         for seed: UInt64 in 2...5 {
-            let verdict = try CardFileScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.cardFiles(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }

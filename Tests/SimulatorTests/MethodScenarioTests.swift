@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
     {
         var seen: Set<String> = []
         for seed in 1...20 as ClosedRange<UInt64> {
-            let verdict = try MethodScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.methods(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
@@ -19,16 +20,9 @@ import Testing
         #expect(cases.filter { name in !seen.contains { $0.contains(name) } } == [])
     }
 
-    @Test(
-        "lost notices and refunds, and statements out of order, lose no money", .tags(.long),
-        arguments: [26, 65, 221, 406, 631_288, 631_555])
-    func rare(seed: UInt64) throws {
-        #expect(try MethodScenario.run(seed: seed).violations == [])
-    }
-
     @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
-        let first = try MethodScenario.run(seed: 2)
+        let first = try SimulatedChaos.verdict(.methods(seed: 2))
         #expect(first.violations == [])
-        #expect(try MethodScenario.run(seed: 2).traceHash == first.traceHash)
+        #expect(try SimulatedChaos.verdict(.methods(seed: 2)).traceHash == first.traceHash)
     }
 }

@@ -1,16 +1,17 @@
+import Chaos
 import Simulator
 import Testing
 
 @Suite struct RecordScenarioTests {
     @Test("racing commands of one merchant keep every promise") func firstSeed() throws {
-        #expect(try RecordScenario.run(seed: 1).violations == [])
+        #expect(try SimulatedChaos.verdict(.records(seed: 1)).violations == [])
     }
 
     @Test("further seeds do too, and see both ends of the races", .tags(.long)) func seeds() throws
     {
         var seen: Set<String> = []
         for seed: UInt64 in 2...7 {
-            let verdict = try RecordScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.records(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             #expect(verdict.counts["split"] == 1)
             seen.formUnion(verdict.counts.keys)

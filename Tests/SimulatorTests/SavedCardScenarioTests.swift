@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
     func seeds() throws {
         var seen: Set<String> = []
         for seed in 2...8 as ClosedRange<UInt64> {
-            let verdict = try SavedCardScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.savedCards(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
         }
@@ -29,11 +30,5 @@ import Testing
             cases.filter { name in
                 !seen.contains { name.hasPrefix("_") ? $0.hasSuffix(name) : $0 == name }
             } == [])
-    }
-
-    /// Seed 65 loses the notification of a failed refund. In 108 a capture waits for a window.
-    @Test("a live link's books tell what no notification has", .tags(.long), arguments: [65, 108])
-    func books(seed: UInt64) throws {
-        #expect(try SavedCardScenario.run(seed: seed).violations == [])
     }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateCardFilesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -18,6 +18,6 @@ struct SimulateCardFilesCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "card-files", run: CardFileScenario.run))
+        try player.run(SeededWorld(name: "card-files") { ChaosScenario.cardFiles(seed: $0) })
     }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateDevicesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -18,6 +18,6 @@ struct SimulateDevicesCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "devices", run: DeviceScenario.run))
+        try player.run(SeededWorld(name: "devices") { ChaosScenario.devices(seed: $0) })
     }
 }

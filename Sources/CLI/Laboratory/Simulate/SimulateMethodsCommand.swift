@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateMethodsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -19,6 +19,6 @@ struct SimulateMethodsCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "methods", run: MethodScenario.run))
+        try player.run(SeededWorld(name: "methods") { ChaosScenario.methods(seed: $0) })
     }
 }

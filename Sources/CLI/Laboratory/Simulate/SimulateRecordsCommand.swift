@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateRecordsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -18,6 +18,6 @@ struct SimulateRecordsCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "records", run: RecordScenario.run))
+        try player.run(SeededWorld(name: "records") { ChaosScenario.records(seed: $0) })
     }
 }

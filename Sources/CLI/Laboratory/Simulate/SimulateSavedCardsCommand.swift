@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateSavedCardsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -20,6 +20,6 @@ struct SimulateSavedCardsCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(SeededWorld(name: "saved-cards", run: SavedCardScenario.run))
+        try player.run(SeededWorld(name: "saved-cards") { ChaosScenario.savedCards(seed: $0) })
     }
 }

@@ -1,3 +1,6 @@
 extension WorkloadSpec {
-    static let cardFiles = WorkloadSpec(about: "cards are imported and exported")
+    static let cardFiles = WorkloadSpec(
+        about: "operators import a file of cards, and export it again",
+        options: [PlanOption("restores", .flag, "the cluster is restored within an export")],
+        refusal: withoutTestCards)
 }

@@ -1,3 +1,23 @@
 extension WorkloadSpec {
-    static let methods = WorkloadSpec(about: "payers send money by regional methods")
+    static let methods = WorkloadSpec(
+        about: "payers send money by regional methods: late, twice, wrongly or never",
+        options: [
+            PlanOption("converts", .flag, "the merchant settles in euros, at moving rates"),
+            PlanOption(
+                "method",
+                .choice([
+                    "pix", "ideal", "sepa_debit", "alipay", "wechat_pay", "upi", "mobile_money",
+                ]),
+                "the only method of the orders"),
+        ],
+        refusal: { workload, plan in
+            plan.cluster.links.contains { $0.kind != .iso8583 && $0.servesTests(of: workload) }
+                ? nil
+                : PlanRefusal(
+                    "methods needs a test link to a processor or a bank",
+                    remedy: "add pix, paystack, sepa, stripe or adyen to cluster.acquirers")
+        },
+        fit: { _, plan, dice in
+            plan.cluster.add(LinkPlan(dice.pick([.pix, .paystack, .sepa, .stripe, .adyen])))
+        })
 }

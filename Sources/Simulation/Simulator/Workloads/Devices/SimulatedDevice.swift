@@ -4,16 +4,25 @@ import Primitives
 import Vault
 import WebWire
 
-/// A till and its shop's server. It uses the API alone, so it also runs against real processes.
+/// A till and its shop's server. It uses the API alone.
 ///
 ///     start ─▶ terms ─▶ register ─▶ sell and upload ─ close ─▶ upload all again ─▶ audit
-package final class SimulatedDevice {
+final class SimulatedDevice {
     private struct Sale {
         let number: UInt64
         let amount: Int64
         let text: String
         /// The first final answer: a payment's id, or the code of a refusal.
         var result: String?
+        var answeredAt = Duration.zero
+    }
+
+    /// A sale without a charge, so far or for good.
+    struct Uncharged {
+        let amount: Int64
+        /// The code of its refusal or its payment's error, or `needs_attention`.
+        let reason: String
+        let text: String
     }
 
     private struct Enrollment {
@@ -34,32 +43,31 @@ package final class SimulatedDevice {
     private var sales: [Sale] = []
     private var isClosed = false
 
-    package var isOffline = false
+    var isOffline = false
     /// Whether each batch goes to two nodes at once.
-    package var isTwice = false
+    var isTwice = false
     /// True after `close`, once all sales were compared with their payments.
-    package private(set) var isDone = false
-    package private(set) var violations: [String] = []
-    /// One line for each sale without a charge, with its payment and the reason.
-    package private(set) var uncharged: [String] = []
+    private(set) var isDone = false
+    private(set) var violations: [String] = []
+    private(set) var uncharged: [Uncharged] = []
     /// The payments for whose outcome the audit waits.
-    private var awaited: [String] = []
+    private(set) var awaited: [Uncharged] = []
 
-    package var isReady: Bool { enrollment != nil }
-    package var soldCount: Int { sales.count }
-    package var queuedCount: Int { sales.count { $0.result == nil } }
-    package var chargedCount: Int { isDone ? soldCount - uncharged.count : 0 }
+    var isReady: Bool { enrollment != nil }
+    var soldCount: Int { sales.count }
+    var queuedCount: Int { sales.count { $0.result == nil } }
+    var chargedCount: Int { isDone ? soldCount - uncharged.count : 0 }
 
     /// One line for each sale that keeps it from being done.
-    package var waiting: [String] {
+    var waiting: [String] {
         sales.filter { $0.result == nil }.map { "sale \($0.number) of \(name) is not uploaded" }
-            + (isDone ? [] : awaited)
+            + awaited.map(\.text)
     }
 
     private static let batchSize = 20
     private static let pause = Duration.milliseconds(700)
 
-    package init(_ front: any GatewayFront, name: String, seed: UInt64, secretKey: String? = nil) {
+    init(_ front: any GatewayFront, name: String, seed: UInt64, secretKey: String? = nil) {
         self.front = front
         self.name = name
         self.secretKey = secretKey ?? front.secretKey
@@ -68,10 +76,10 @@ package final class SimulatedDevice {
         signer = DeviceSigner(source)
     }
 
-    package func start() {
+    func start() {
         let terms =
             "enabled=true&accept_liability=true&defer_payments=false&max_age_seconds=259200"
-            + "&limits[usd][max_amount]=5000&limits[usd][max_sum]=99999999"
+            + "&limits[usd][max_amount]=99999&limits[usd][max_sum]=99999999"
         call("POST", "/v1/offline_settings", terms) { [self] _ in
             call("POST", "/v1/devices", "public_key=" + Base64URL.encoded(signer.publicKey), enroll)
         }
@@ -92,7 +100,7 @@ package final class SimulatedDevice {
     }
 
     /// Queues one sale; nothing before it is ready.
-    package func sell(_ price: Int64? = nil) {
+    func sell(_ price: Int64? = nil) {
         guard let enrollment, !isClosed else { return }
         let number = UInt64(sales.count + 1)
         let amount = price ?? Int64.random(in: 100...5000, using: &random)
@@ -115,8 +123,15 @@ package final class SimulatedDevice {
         sales.append(Sale(number: number, amount: amount, text: text))
     }
 
+    /// Queues the sales again whose results a restore may have lost.
+    func forget(where isLost: (Duration) -> Bool) {
+        for place in sales.indices where isLost(sales[place].answeredAt) {
+            sales[place].result = nil
+        }
+    }
+
     /// Ends the selling, and brings the network back.
-    package func close() { isClosed = true }
+    func close() { isClosed = true }
 
     // MARK: Uploads
 
@@ -151,6 +166,7 @@ package final class SimulatedDevice {
             if let first = sales[place].result, first != result {
                 violations.append("P2 sale \(place + 1) of \(name) was \(first), and is \(result)")
             }
+            if sales[place].result == nil { sales[place].answeredAt = front.elapsed }
             sales[place].result = result
         }
     }
@@ -181,12 +197,10 @@ package final class SimulatedDevice {
 
     private func compare(with payments: [JSONText]) {
         let byNumber = Dictionary(grouping: payments) { $0["offline"]?["number"]?.integer }
-        // The clocks of most nodes may have jumped.
-        let excuses = [SaleRefusal.clockWrong, .tooOld].map(\.rawValue)
         for sale in sales {
             let (made, result) = (byNumber[Int64(sale.number)] ?? [], sale.result ?? "")
             let ids = made.compactMap { $0["id"]?.text }
-            if ids != (excuses.contains(result) ? [] : [result])
+            if ids != (PaymentID(result) == nil ? [] : [result])
                 || made.contains(where: { $0["amount"]?.integer != sale.amount })
             {
                 violations.append("P2 sale \(sale.number) of \(name) was \(result), and has \(ids)")
@@ -194,18 +208,23 @@ package final class SimulatedDevice {
             guard !made.contains(where: { $0["status"]?.text == "succeeded" }) else { continue }
             uncharged.append(
                 made.first.map(describe)
-                    ?? "sale \(sale.number) of \(name) has no payment: \(result)")
+                    ?? Uncharged(
+                        amount: sale.amount, reason: result,
+                        text: "sale \(sale.number) of \(name) has no payment: \(result)"))
         }
         isDone = true
     }
 
-    private func describe(_ payment: JSONText) -> String {
+    private func describe(_ payment: JSONText) -> Uncharged {
         let (id, status) = (payment["id"]?.text ?? "", payment["status"]?.text ?? "")
         let number = payment["offline"]?["number"]?.integer ?? 0
         let reason =
             payment["offline"]?["needs_attention"] == .bool(true)
             ? "needs_attention" : payment["last_payment_error"]?["code"]?.text
-        return "\(id), sale \(number) of \(name), is \(status)" + (reason.map { ": \($0)" } ?? "")
+        return Uncharged(
+            amount: payment["amount"]?.integer ?? 0, reason: reason ?? status,
+            text: "\(id), sale \(number) of \(name), is \(status)"
+                + (reason.map { ": \($0)" } ?? ""))
     }
 
     // MARK: Requests

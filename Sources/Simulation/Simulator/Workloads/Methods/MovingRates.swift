@@ -33,6 +33,9 @@ enum MovingRates {
         let (currency, all) = (
             payment.terms.amount.currency, BalanceTransaction.Source.payment(payment).transactions
         )
+        guard
+            all.isEmpty || payment.isPaidToMerchant || payment.settlementCurrency == RateTable.euro
+        else { return "P6 \(payment.id) is not settled in euros" }
         guard payment.conversion != nil, !all.isEmpty, let price = InventedRates.table[currency]
         else { return nil }
         let minorUnits = [1.0, 10, 100, 1000][currency.apiExponent]

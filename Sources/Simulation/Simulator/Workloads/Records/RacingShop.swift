@@ -14,20 +14,23 @@ final class RacingShop {
 
     let gateway: GatewayWorld
     let client: ShopClient
-    /// One of so many races meets a fault; nil for none.
-    var faultOdds: UInt64? = 5
+    /// Injects a fault within a race; nil for none.
+    var strike: (() -> Void)?
+    /// Set when the cluster dies ahead of a restore: the round ends at its next answer.
+    var isInterrupted = false
+    /// The objects that its commands have made or changed.
+    private(set) var ids: Set<String> = []
     var isClosing = false
     var counts: [String: Int] = [:]
     private(set) var violations: [String] = []
     /// The confirmed updates. Each adds a key of its own, so that a lost one shows.
-    private(set) var marks: [(path: String, key: String)] = []
+    var marks: [(path: String, key: String, answeredAt: Duration)] = []
     private var nameCount = 0
     private var world: World { gateway.world }
 
-    init(_ gateway: GatewayWorld, _ shared: ShopClient? = nil) {
-        self.gateway = gateway
-        client = shared ?? ShopClient(gateway, origin: "https://pay.example")
-        client.refusals += [401, 403, 404]
+    init(_ gateway: GatewayWorld, _ client: ShopClient) {
+        (self.gateway, self.client) = (gateway, client)
+        client.refusals += [401, 403, 404, 409]
     }
 
     func newName(_ prefix: String) -> String {
@@ -43,7 +46,7 @@ final class RacingShop {
     }
 
     func expect(_ isKept: Bool, _ violation: @autoclosure () -> String) {
-        if !isKept { violations.append("P9 " + violation()) }
+        if !isKept, !isInterrupted { violations.append("P9 " + violation()) }
     }
 
     func update(_ path: String) -> Command {
@@ -66,18 +69,21 @@ final class RacingShop {
             let reason = answer["error"]?["message"]?.text ?? ""
             throw WorldFailure.violated("P1 \(path) was refused: \(reason)", elapsed: world.elapsed)
         }
+        ids.insert(id)
         return id
     }
 
     /// Sends the commands in any order, some of them twice under one key. Returns the ids in the
     /// accepted answers, by the commands' names.
+    ///
+    /// - Parameter faultOdds: one of so many such races meets a fault.
     @discardableResult
-    func race(_ commands: [Command]) throws -> [String: [String]] {
+    func race(_ commands: [Command], faultOdds: UInt64 = 5) throws -> [String: [String]] {
         // From less than a commit to several.
         let window = client.pick([10, 80, 250]) ?? 0
         var answers: [Int: JSONText] = [:]
         for (place, command) in commands.enumerated() {
-            let key = newName("race")
+            let key = newName(client.name + "-race")
             for _ in 0..<(client.random.chance(1, in: 4) ? 2 : 1) {
                 sometime(within: window) { [self] in
                     client.send(command.method, command.path, command.form, key: key) { answer in
@@ -90,8 +96,8 @@ final class RacingShop {
                 }
             }
         }
-        if let faultOdds, client.random.chance(1, in: faultOdds) {
-            sometime(within: window + 80, strikeLeader)
+        if let strike, client.random.chance(1, in: faultOdds) {
+            sometime(within: window + 80, strike)
         }
         try world.run(for: .milliseconds(window + 1))
         try awaitAnswers()
@@ -102,7 +108,8 @@ final class RacingShop {
             counts[command.name + (id == nil ? "_refused" : ""), default: 0] += 1
             guard let id else { continue }
             accepted[command.name, default: []].append(id)
-            if let key = command.mark { marks.append((command.path, key)) }
+            ids.insert(id)
+            if let key = command.mark { marks.append((command.path, key, world.elapsed)) }
         }
         return accepted
     }
@@ -113,24 +120,8 @@ final class RacingShop {
     }
 
     private func awaitAnswers() throws {
-        let isDone = try world.run(limit: world.elapsed + .seconds(120)) { client.openCount == 0 }
+        let isDone = try gateway.run(forCalm: .seconds(120)) { client.openCount == 0 }
         if !isDone { throw WorldFailure.violated("P7 a command hangs", elapsed: world.elapsed) }
-    }
-
-    private func strikeLeader() {
-        let group = gateway.askedGroup
-        guard let leader = gateway.nodes.first(where: { $0.servingTerm(of: group) != nil }) else {
-            return
-        }
-        let isKill = client.random.chance(1, in: 2)
-        counts[isKill ? "kill" : "partition", default: 0] += 1
-        if isKill { leader.crash(.kill) }
-        for other in gateway.nodes where other !== leader && !isKill {
-            world.fabric.partition(leader.process, other.process)
-        }
-        world.schedule(after: .milliseconds(Int.random(in: 100...4000, using: &client.random))) {
-            [world] in
-            if isKill { leader.restart() } else { world.fabric.healAll() }
-        }
+        if isInterrupted { throw RestoreInterruption() }
     }
 }

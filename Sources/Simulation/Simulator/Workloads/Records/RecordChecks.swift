@@ -5,13 +5,15 @@ struct RecordChecks {
         let customer: String
         /// Stands in the texts of the person's objects, and in no others.
         let name: String
-        /// A job that has failed may have erased some of them.
-        let isDone: Bool
+        /// Nil for a job that has failed, which may have erased some of them.
+        var doneAt: Duration?
     }
 
     private let shop: RacingShop
     /// The oldest first.
     private let events: [JSONText]
+    /// The shop's objects, but for the customers whose first events have expired.
+    private var ids: Set<String>
     private var customers: Set<String> = []
     /// The customer of each attached card.
     private var owners: [String: String] = [:]
@@ -23,15 +25,19 @@ struct RecordChecks {
         ["payment_intent.succeeded"], ["setup_intent.succeeded"],
     ]
 
-    init(_ shop: RacingShop) throws {
+    init(_ shop: RacingShop, hasAllEvents: Bool) throws {
         self.shop = shop
         events = try shop.client.list("/v1/events").reversed()
+        let created = events.filter { $0["type"]?.text == "customer.created" }
+            .map { $0["data"]?["object"]?["id"]?.text }
+        ids = shop.ids.filter { hasAllEvents || !$0.hasPrefix("cus_") || created.contains($0) }
         var marks: [String: Set<String>] = [:]
         var happened: Set<[String]> = []
         for event in events {
             guard let type = event["type"]?.text, let object = event["data"]?["object"],
-                let id = object["id"]?.text
+                let id = object["id"]?.text, ids.contains(id) || isOfOwnCustomer(object)
             else { continue }
+            ids.insert(id)
             if let group = Self.onceOnly.first(where: { $0.contains(type) }) {
                 shop.expect(happened.insert(group + [id]).inserted, "\(type) comes second: \(id)")
                 shop.counts[type, default: 0] += 1
@@ -45,6 +51,10 @@ struct RecordChecks {
         }
     }
 
+    private func isOfOwnCustomer(_ object: JSONText) -> Bool {
+        ids.contains(object["customer"]?.text ?? "")
+    }
+
     private mutating func follow(_ type: String, _ id: String, _ object: JSONText) {
         switch type {
         case "customer.created": customers.insert(id)
@@ -53,7 +63,7 @@ struct RecordChecks {
             shop.expect(customers.contains(id), "a deleted customer is updated: \(id)")
             let card = object["invoice_settings"]?["default_payment_method"]?.text
             shop.expect(card.map { owners[$0] == id } ?? true, "a default is not attached: \(id)")
-        case "payment_method.attached":
+        case "payment_method.attached" where isOfOwnCustomer(object):
             let customer = object["customer"]?.text ?? ""
             shop.expect(customers.contains(customer), "a deleted customer gets a card: \(id)")
             owners[id] = customer
@@ -75,17 +85,19 @@ struct RecordChecks {
             try shop.client.list("/v1/" + $0)
         }
         let sessions = try shop.client.list("/v1/checkout/sessions")
-        for session in sessions {
+        for session in sessions where shop.ids.contains(session["id"]?.text ?? "") {
             guard let id = session["payment_intent"]?.text ?? session["setup_intent"]?.text else {
                 continue
             }
+            // A deferred payment completes its session, whatever comes of it.
             let isPaid = intents.contains {
-                $0["id"]?.text == id && $0["status"]?.text == "succeeded"
+                $0["id"]?.text == id
+                    && ($0["status"]?.text == "succeeded" || $0["offline"]?["stored_at"] != nil)
             }
             let isComplete = session["status"]?.text == "complete"
             shop.expect(isPaid == isComplete, "a session and its intent disagree: \(id)")
         }
-        for redaction in redactions where redaction.isDone {
+        for redaction in redactions where redaction.doneAt != nil {
             let cards = try owners.filter { $0.value == redaction.customer }.keys.sorted().map {
                 try shop.client.get("/v1/payment_methods/\($0)")
             }
@@ -104,8 +116,9 @@ struct RecordChecks {
         func ids(_ objects: [JSONText]) -> [String] {
             objects.compactMap { $0["id"]?.text }.sorted()
         }
+        let judged = self.ids.subtracting(redacted)
         let listed = try shop.client.list("/v1/customers").filter {
-            !redacted.contains($0["id"]?.text ?? "")
+            judged.contains($0["id"]?.text ?? "")
         }
         shop.expect(
             ids(listed) == customers.subtracting(redacted).sorted(),

@@ -128,7 +128,7 @@ final class CardPayers: @unchecked Sendable {
     /// A restored copy may lack the intent.
     private func expectPage(_ response: APIResponse?, at path: String) {
         guard let status = response?.status, ![200, 303, 503].contains(status),
-            status != 404 || gateway.archive == nil
+            status != 404 || book.copyCount == 0
         else { return }
         gateway.fail("P1 \(path) was answered \(status)")
     }

@@ -1,4 +1,3 @@
-import Acquirer
 import Node
 import Payments
 import Primitives
@@ -14,24 +13,51 @@ final class RecordRaces {
     }
 
     private let shop: RacingShop
+    private let merchant: MerchantID
+    /// Whether no other workload uses the merchant.
+    private let isAlone: Bool
     private let orders: OperatorOrders
     private var gateway: GatewayWorld { shop.gateway }
     private(set) var redactions: [RecordChecks.Redaction] = []
-    private var flagRules: [FlagRule] = []
+    private var flagRules: [(rule: FlagRule, setAt: Duration)] = []
+    /// The customers with a code for first purchases.
+    private var firstBuyers: [String] = []
 
     private static let card = "card[number]=4242424242424242"
     private static let customers = "/v1/customers"
     private static let endpoints = "/v1/webhook_endpoints"
+    private static let hooks = "https://shop/records"
     private static let jobs = "/v1/privacy/redaction_jobs"
     private static let lists = "/v1/radar/value_lists"
     private static let methods = "/v1/payment_methods"
     private static let sessions = "/v1/checkout/sessions"
 
-    init(_ shop: RacingShop, _ orders: OperatorOrders) { (self.shop, self.orders) = (shop, orders) }
+    init(_ shop: RacingShop, of merchant: MerchantID, isAlone: Bool) {
+        (self.shop, self.merchant, self.isAlone) = (shop, merchant, isAlone)
+        orders = OperatorOrders(shop.gateway)
+        let server = SimulatedHooks(gateway.world, name: "records")
+        server.onlyCounts = true
+        gateway.hooks.others[Self.hooks] = server
+    }
 
-    var all: [() throws -> Void] {
+    /// Draws up to 15, and adds the two that begin and end the exemption of a field.
+    func rounds(_ count: Int) -> [() throws -> Void] {
         let each = CustomerFate.allCases.map { fate in { try self.customer(fate) } }
-        return each + each + [session, session, catalog, valueLists, limit, devicesAndFlags]
+        let others = [
+            session, session, catalog, valueLists, limit, devicesAndFlags, firstPurchase,
+            firstPurchase, firstPurchase,
+        ]
+        var drawn = Array((each + each + others).shuffled(using: &shop.client.random).prefix(count))
+        drawn.insert({ try self.exempt(true) }, at: 1)
+        return drawn + [{ try self.exempt(false) }]
+    }
+
+    /// Drops the confirmations that a restore may have lost.
+    func forget(where isLost: (Duration) -> Bool) {
+        flagRules.removeAll { isLost($0.setAt) }
+        for place in redactions.indices where redactions[place].doneAt.map(isLost) == true {
+            redactions[place].doneAt = nil
+        }
     }
 
     private func some(_ commands: [Command]) -> [Command] {
@@ -81,6 +107,7 @@ final class RecordRaces {
 
     private func erase(_ customer: String, named name: String, amid commands: [Command]) throws {
         let job = "\(Self.jobs)/\(try shop.create(Self.jobs, "objects[customers][]=\(customer)"))"
+        redactions.append(.init(customer: customer, name: name))
         var status: String?
         func wait(while busy: String) throws {
             try SimulatedOperator(gateway: gateway).wait("a redaction job") {
@@ -102,7 +129,7 @@ final class RecordRaces {
         try wait(while: "redacting")
         // A job fails if it meets a payment or a setup in flight.
         shop.counts["redaction_\(status ?? "lost")", default: 0] += 1
-        redactions.append(.init(customer: customer, name: name, isDone: status == "succeeded"))
+        if status == "succeeded" { redactions[redactions.count - 1].doneAt = gateway.elapsed }
     }
 
     // MARK: Checkout
@@ -121,7 +148,7 @@ final class RecordRaces {
 
     private func form(of session: String, name: String) -> Command {
         Command(
-            name: "form", path: "/pay/\(gateway.merchant)/\(session)",
+            name: "form", path: "/pay/\(merchant)/\(session)",
             form: shop.cardForm(name))
     }
 
@@ -189,12 +216,16 @@ final class RecordRaces {
         }
         let scores = Command(
             name: "scores", path: "/v1/radar/thresholds", form: "review_score=66&block_score=76")
+        func countRules() throws -> Int {
+            try shop.client.get("/v1/radar/rules")["data"]?.elements.count ?? 0
+        }
+        let earlierCount = try countRules()
         let accepted = try shop.race(
             [twin, twin, item, item, scores, shop.update(path)] + rules
                 + [Command(name: "delete", path: path, method: "DELETE")])
         shop.expect(accepted["list"]?.count == 1, "a list's alias is not unique")
         shop.expect(accepted["item", default: []].count <= 1, "a list has one value twice")
-        let ruleCount = try shop.client.get("/v1/radar/rules")["data"]?.elements.count
+        let ruleCount = try countRules() - earlierCount
         shop.expect(ruleCount == accepted["rule"]?.count, "a rule is lost")
         let isSet = try shop.client.get(scores.path)["block_score"]?.integer == 76
         shop.expect(isSet || accepted["scores"] == nil, "the risk thresholds are lost")
@@ -207,23 +238,19 @@ final class RecordRaces {
     }
 
     private func limit() throws {
-        let limit = WebhookEndpoint.countMax
-        let form = "url=https://shop/hooks&enabled_events[]=payout.paid"
+        let limit = try WebhookEndpoint.countMax - shop.client.list(Self.endpoints).count
+        let form = "url=\(Self.hooks)&enabled_events[]=payout.paid"
         let endpoint = Command(name: "endpoint", path: Self.endpoints, form: form)
-        let count = try shop.race(Array(repeating: endpoint, count: limit + 2))["endpoint"]?.count
-        shop.expect(count == limit, "the limit of endpoints is missed: \(count ?? 0)")
+        let made = try shop.race(Array(repeating: endpoint, count: limit + 2))["endpoint"] ?? []
+        shop.expect(made.count == limit, "\(made.count) endpoints are made, with room for \(limit)")
+        guard !isAlone else { return }
+        try shop.race(
+            made.map { Command(name: "delete", path: "\(Self.endpoints)/\($0)", method: "DELETE") })
     }
 
     // MARK: Plans, codes and exempt fields
 
-    /// The halves of prices that no other round has, so that the host's rows tell their rounds.
-    private static let halves: [Int64] = [611, 622, 633]
-
-    func offers() throws {
-        try exempt(true)
-        for half in Self.halves { try firstPurchase(at: 2 * half) }
-        try exempt(false)
-    }
+    private static let planPrice: Int64 = 1222
 
     private func exempt(_ isExempt: Bool) throws {
         guard let field = ExemptField("metadata[voucher]") else {
@@ -233,27 +260,32 @@ final class RecordRaces {
             Command(name: $0, path: Self.customers, form: $1 + "=6228+4801+2345+6790+013")
         }
         order(.exempt(field, isExempt: isExempt))
-        let early = try shop.race([texts[1]])
+        let early = try shop.race([texts[1]], faultOdds: 2)
         try awaitOrders()
-        let counts = try shop.race(texts + texts).mapValues(\.count)
+        let counts = try shop.race(texts + texts, faultOdds: 2).mapValues(\.count)
         shop.expect(
             early.isEmpty && counts == (isExempt ? ["voucher": 2] : [:]),
             "the guard has let \(counts) pass, \(isExempt ? "with" : "after") an exemption")
     }
 
     /// One customer spends a code for first purchases through invoices and sessions at once.
-    private func firstPurchase(at amount: Int64) throws {
-        let id = shop.newName("club")
+    private func firstPurchase() throws {
+        let id = shop.newName("offer")
         let plan = Command(
             name: "plan", path: "/v1/plans",
-            form: "id=\(id)&amount=\(amount)&currency=usd&interval=month&product[name]=Club")
-        shop.expect(try shop.race([plan, plan, plan])["plan"] == [id], "a plan's id is not unique")
+            form: "id=\(id)&amount=\(Self.planPrice)&currency=usd&interval=month"
+                + "&product[name]=Club")
+        shop.expect(
+            try shop.race([plan, plan, plan], faultOdds: 2)["plan"] == [id],
+            "a plan's id is not unique")
         let coupon = try shop.create("/v1/coupons", "percent_off=50")
         let code = try shop.create(
             "/v1/promotion_codes",
             "promotion[type]=coupon&promotion[coupon]=\(coupon)"
                 + "&restrictions[first_time_transaction]=true")
-        let customer = "customer=" + (try shop.create(Self.customers, ""))
+        let buyer = try shop.create(Self.customers, "")
+        firstBuyers.append(buyer)
+        let customer = "customer=" + buyer
         let card = try shop.create(Self.methods + "/pm_card_visa/attach", customer)
         let offer = "\(customer)&discounts[0][promotion_code]=\(code)"
         let direct = Command(
@@ -265,7 +297,7 @@ final class RecordRaces {
                 Self.sessions,
                 "\(offer)&mode=subscription&line_items[0][price]=\(id)&line_items[0][quantity]=1"
                     + "&success_url=https://shop.example")
-            let path = "/pay/\(gateway.merchant)/\(session)"
+            let path = "/pay/\(merchant)/\(session)"
             let page = try shop.ask("GET", path).text?.split(separator: "\"") ?? []
             let revision = page.drop { $0 != "revision" }.dropFirst(2).first ?? ""
             let later = direct.form + "&payment_behavior=default_incomplete"
@@ -276,16 +308,17 @@ final class RecordRaces {
                 Command(name: "pay", path: "/v1/invoices/\(invoice)/pay"),
             ]
         }
-        try shop.race(some(commands))
-        let sessions = try shop.client.list(Self.sessions, customer)
+        try shop.race(some(commands), faultOdds: 2)
+        let sessions = try shop.ask("GET", Self.sessions, customer)["data"]?.elements ?? []
         if sessions.contains(where: { $0["status"]?.text == "complete" }) {
             shop.counts["first_purchase_by_session", default: 0] += 1
         }
     }
 
-    func checkFirstPurchases(_ rows: [AcquirerTransaction]) {
-        for half in Self.halves {
-            let count = rows.count { $0.amount == half && $0.state == .captured }
+    func checkFirstPurchases(in books: Books) {
+        for buyer in firstBuyers {
+            let count = books.compared.filter { $0.payment.terms.customer == CustomerID(buyer) }
+                .flatMap(\.theirs).count { $0.captured - $0.refunded == Self.planPrice / 2 }
             shop.expect(count <= 1, "a code for first purchases has paid \(count) times")
             if count > 0 { shop.counts["first_purchase", default: 0] += 1 }
         }
@@ -300,20 +333,22 @@ final class RecordRaces {
 
     private func devicesAndFlags() throws {
         let device = try shop.create("/v1/devices", newDevice())
-        for flag in FeatureFlag.allCases {
-            set(FlagRule(flag: flag.rawValue, scope: .region("elsewhere"), percent: 0))
+        let rules = FeatureFlag.allCases.map {
+            FlagRule(flag: $0.rawValue, scope: .region("elsewhere"), percent: 0)
         }
+        for rule in rules { set(rule) }
         let revocation = Command(name: "revoke", path: "/v1/devices/\(device)/revoke")
         try shop.race([revocation, revocation, revocation])
+        try awaitOrders()
+        flagRules += rules.map { ($0, gateway.elapsed) }
     }
 
     private func set(_ rule: FlagRule) {
-        flagRules.append(rule)
         orders.repeatUntilDone("a flag") { await FlagStore($0).change(.set(rule)) != nil }
     }
 
     private func order(_ command: AccountCommand) {
-        orders.repeatUntilDone("\(command)") { [merchant = gateway.merchant] node in
+        orders.repeatUntilDone("\(command)") { [merchant] node in
             let reply = await MerchantAccounts(node).change(command, of: merchant)
             return if case .done = reply { true } else { false }
         }
@@ -321,14 +356,16 @@ final class RecordRaces {
 
     private func awaitOrders() throws {
         try SimulatedOperator(gateway: gateway).wait("\(orders.open)") { orders.isAtRest }
+        if shop.isInterrupted { throw RestoreInterruption() }
     }
 
     func switchDevicesOff() throws {
-        set(
-            FlagRule(
-                flag: FeatureFlag.devices.rawValue, scope: .merchant(gateway.merchant), percent: 0))
-        orders.repeatUntilDone("a look for all flags") { [flagRules] node in
-            Set(await node.flags.newest().rules) == Set(flagRules)
+        let rule = FlagRule(
+            flag: FeatureFlag.devices.rawValue, scope: .merchant(merchant), percent: 0)
+        let wanted = flagRules.map(\.rule) + [rule]
+        set(rule)
+        orders.repeatUntilDone("a look for all flags") { node in
+            Set(await node.flags.newest().rules).isSuperset(of: wanted)
         }
         try awaitOrders()
         let code = try shop.ask("POST", "/v1/devices", newDevice())["error"]?["code"]?.text
@@ -340,12 +377,13 @@ final class RecordRaces {
         let paths = try shop.client.list(Self.endpoints).prefix(4).map {
             "\(Self.endpoints)/\($0["id"]?.text ?? "")"
         }
+        guard isAlone, paths.count == 4 else { return }
         _ = try shop.ask("DELETE", paths[0])
         shop.isClosing = true
         gateway.schedule(after: .milliseconds(shop.client.pick([0, 20, 60]) ?? 0)) {
             self.order(.close(isForced: true))
         }
-        let form = "url=https://shop/late&enabled_events[]=payout.paid"
+        let form = "url=\(Self.hooks)&enabled_events[]=payout.paid"
         try shop.race(
             paths[1...].map(shop.update) + [
                 Command(name: "endpoint", path: Self.endpoints, form: form)
@@ -358,7 +396,7 @@ final class RecordRaces {
         order(.reopen)
         try awaitOrders()
         // The closing has revoked all keys.
-        let key = "sk_test_\(gateway.merchant.stem.text)reopened00000000000000000"
+        let key = "sk_test_\(merchant.stem.text)reopened00000000000000000"
         let digest = sha256Digest(of: Array(key.utf8))
         order(
             .addKey(

@@ -1,3 +1,4 @@
+import Chaos
 import Links
 import Payments
 import Primitives
@@ -6,45 +7,47 @@ import Processors
 
 /// Answers each request in a processor's journal by chance, whether or not the gateway knows of it.
 final class WorldPayers {
-    private unowned let gateway: GatewayWorld
+    private unowned let run: SimulationRun
+    private var gateway: GatewayWorld { run.gateway }
     private let processors: [WorldProcessor]
-    private let balancer: WorldBalancer
     private let shop: MethodShop
     private var random: SeededRandom
     private var seen: Set<String> = []
     /// The pages of the payers who wait until their time is over.
     private var late: [String] = []
+    /// The test clock's lead at the last look.
+    private var lead: Int64 = 0
     /// The acts that are planned, and not done.
     private(set) var openCount = 0
 
     init(
-        _ gateway: GatewayWorld, _ processors: [WorldProcessor], _ balancer: WorldBalancer,
+        _ plan: WorkloadPlan, _ run: SimulationRun, _ processors: [WorldProcessor],
         _ shop: MethodShop
     ) {
-        self.gateway = gateway
-        self.processors = processors
-        self.balancer = balancer
-        self.shop = shop
-        random = SeededRandom(seed: derivedSeed(gateway.world.seed, "payers"))
+        (self.run, self.processors, self.shop) = (run, processors, shop)
+        random = run.random(for: plan, "payers")
     }
 
     var isAnyWaiting: Bool { openCount > 0 || !late.isEmpty }
 
-    func answerRequests() throws {
-        for processor in processors { processor.look() }
-        try gateway.world.run(for: .milliseconds(1))
-        for processor in processors {
-            for line in processor.lines
-            where line.kind == .request && seen.insert(line.reference).inserted {
-                answer(line, at: processor)
-            }
-        }
+    func keepAnswering() {
+        answerRequests()
+        gateway.schedule(after: .milliseconds(250)) { [self] in keepAnswering() }
     }
 
-    /// Follows a jump of the clock, so that some payments race with their closes.
-    func payLate() {
-        for page in late { play(.pay, page) }
-        late = []
+    func answerRequests() {
+        // Late payers follow a jump of the clock, so that some payments race with their closes.
+        if lead != run.calendar.lead {
+            for page in late { play(.pay, page) }
+            (late, lead) = ([], run.calendar.lead)
+        }
+        for processor in processors {
+            processor.peek()
+            for line in processor.lines
+            where line.kind == .request && seen.insert(line.reference).inserted {
+                if shop.kind(of: line.amount) != nil { answer(line, at: processor) }
+            }
+        }
     }
 
     /// Some payers claim back the debits that these credits have paid.
@@ -52,8 +55,7 @@ final class WorldPayers {
         for processor in processors {
             for line in processor.lines
             where line.kind == .credit && credits.contains(line.payment)
-                && shop.kind(of: line.amount) == .sepaDebit && line.amount < MethodShop.largeAmount
-                && random.chance(1, in: 2)
+                && shop.kind(of: line.amount) == .sepaDebit && random.chance(1, in: 2)
             {
                 play(.decline, page(of: line, at: processor), within: 0)
             }
@@ -63,7 +65,6 @@ final class WorldPayers {
     /// A page refuses an act that its rail does not have; that payer never pays.
     private func answer(_ request: ProcessorLine, at processor: WorldProcessor) {
         let page = page(of: request, at: processor)
-        guard request.amount < MethodShop.largeAmount else { return play(.pay, page, within: 0) }
         switch Int.random(in: 0..<12, using: &random) {
         case 0: break
         case 1: play(.decline, page)
@@ -87,7 +88,8 @@ final class WorldPayers {
             [unowned self] in
             openCount -= 1
             gateway.world.note("payer: \(act.rawValue) at \(page)")
-            balancer.visit(page, form: "act=\(act.rawValue)", comesBack: random.chance(1, in: 2))
+            run.counterparts.balancer.visit(
+                page, form: "act=\(act.rawValue)", comesBack: random.chance(1, in: 2))
         }
     }
 }

@@ -52,7 +52,8 @@ final class CardOrder {
     var path: String?
     /// The last that the shop was told.
     var status: String?
-    /// Whether it began after the archive had failed.
+    var succeededAt: Duration?
+    /// Whether a restore may have lost it, or its outcome.
     var isLost = false
     /// The steps that the shop has taken, each once.
     var steps: Set<String> = []
@@ -84,8 +85,14 @@ final class CardBook {
     var removed: Set<PayerCard> = []
     /// Whether the archive has failed, so that a restore will lose new orders.
     var isBlind = false
-    /// Whether a restored copy has replaced the original.
-    var isCopy = false
+    /// The number of restored copies so far.
+    var copyCount = 0
+    /// The changes of saved cards, each with the time at which the gateway had it.
+    private var changes: [(cards: [PayerCard], doneAt: Duration?)] = []
+    /// The cards with a change that a restore may have lost.
+    private(set) var doubted: Set<PayerCard> = []
+    /// Whether a restore has come at a moment that the shops have not chosen.
+    private(set) var wasSurprised = false
     private(set) var counts: [String: Int] = [:]
 
     func count(_ name: String) { counts[name, default: 0] += 1 }
@@ -102,10 +109,26 @@ final class CardBook {
     func add(_ kind: CardOrder.Kind, of customer: String, _ card: PayerCard) -> CardOrder {
         let hasMoney = [.savingPayment, .charge, .misuse].contains(kind)
         let order = CardOrder(
-            kind, customer: customer, card: card, amount: hasMoney ? 2000 + Int64(orders.count) : 0)
+            kind, customer: customer, card: card, amount: hasMoney ? 7000 + Int64(orders.count) : 0)
         order.isLost = isBlind
         orders.append(order)
         return order
+    }
+
+    /// Notes a change of cards. The result takes the time of its end.
+    func beginChange(of cards: [PayerCard]) -> (Duration) -> Void {
+        let place = changes.count
+        changes.append((cards, nil))
+        return { self.changes[place].doneAt = $0 }
+    }
+
+    /// Marks the orders and changes that had not ended before the archive failed.
+    func doubt(where isLost: (Duration) -> Bool) {
+        wasSurprised = true
+        for order in orders where order.succeededAt.map(isLost) ?? true { order.isLost = true }
+        for change in changes where change.doneAt.map(isLost) ?? true {
+            doubted.formUnion(change.cards)
+        }
     }
 
     /// Whether a card may rightly be unable to pay.

@@ -1,3 +1,4 @@
+import Chaos
 import Payments
 import Primitives
 
@@ -21,8 +22,6 @@ final class CardShop {
     private(set) var methods: [Method] = []
     private var orders: [CardOrder] = []
     private var requests: [(order: CardOrder, path: String, form: String, key: String)] = []
-    /// A restored copy holds refunds until an operator acts, and this scenario releases none.
-    var refunds = true
 
     static let plainNumber = "4242424242424242"
     /// Its issuer wants the payer for every payment.
@@ -35,17 +34,14 @@ final class CardShop {
     private static let payments = "/v1/payment_intents"
     private static let setups = "/v1/setup_intents"
 
-    static func liveKey(beside testKey: String) -> String { "sk_live_" + testKey.dropFirst(8) }
-
     init(
-        _ gateway: GatewayWorld, _ merchant: (id: MerchantID, secretKey: String), _ book: CardBook,
+        _ plan: WorkloadPlan, offset: Int, _ run: SimulationRun, _ book: CardBook,
         _ payers: CardPayers
     ) {
-        (self.gateway, self.merchant, self.book, self.payers) = (gateway, merchant.id, book, payers)
-        client = ShopClient(
-            gateway, origin: WorldBalancer.origin,
-            secretKey: Self.liveKey(beside: merchant.secretKey))
-        tester = ShopClient(gateway, origin: WorldBalancer.origin, secretKey: merchant.secretKey)
+        (gateway, self.book, self.payers) = (run.gateway, book, payers)
+        merchant = run.merchant(of: plan, offset: offset).id
+        client = run.client(for: plan, offset: offset, isLive: true)
+        tester = run.client(for: plan, offset: offset)
         // An object may be erased, or lost by a restore.
         client.refusals += [404, 409]
         tester.refusals += [404]
@@ -117,12 +113,13 @@ final class CardShop {
     }
 
     /// Names a card with another customer, with another shop's key, or in test mode.
-    func misuse(with other: CardShop) {
+    func misuse(with other: CardShop?) {
         guard let method = client.pick(methods) else { return }
-        let (name, sender, customer) = client.pick([
-            ("customer", client, customers.first { $0 != method.customer }),
-            ("merchant", other.client, other.customers.first), ("mode", tester, nil),
-        ])!
+        var ways = [
+            ("customer", client, customers.first { $0 != method.customer }), ("mode", tester, nil),
+        ]
+        if let other { ways.append(("merchant", other.client, other.customers.first)) }
+        let (name, sender, customer) = client.pick(ways)!
         let order = book.add(.misuse, of: customer ?? "", method.card)
         let form =
             "amount=\(order.amount)&currency=usd&confirm=true&off_session=true"
@@ -142,19 +139,19 @@ final class CardShop {
         let (form, key) = ("customer=\(order.customer)" + rest, "order-\(orders.count)")
         orders.append(order)
         requests.append((order, path, form, key))
-        var first: (id: String, isOfCopy: Bool)?
+        var first: (id: String, copyCount: Int)?
         for copy in 0..<(chance(1, in: 3) ? 2 : 1) {
             if copy > 0 { book.count("request_repeated") }
             client.send("POST", path, form, key: key) { [self] answer in
                 guard let id = Self.object(in: answer)["id"]?.text else { return }
                 guard let first else {
-                    (first, order.path) = ((id, book.isCopy), "\(path)/\(id)")
+                    (first, order.path) = ((id, book.copyCount), "\(path)/\(id)")
                     return proceed(order, answer)
                 }
                 guard id != first.id else { return }
                 let fault = "P2 one key has made \(first.id) and \(id)"
                 // A restore loses a session together with its key, and the id is not derived.
-                guard order.kind == .checkout, order.isLost, !first.isOfCopy, book.isCopy else {
+                guard order.kind == .checkout, order.isLost, first.copyCount < book.copyCount else {
                     return gateway.fail(fault)
                 }
                 book.count("lost_checkout_made_again")
@@ -229,9 +226,10 @@ final class CardShop {
             client.send("GET", "/v1/payment_methods/\(id)", "") { [self] in learn($0) }
         }
         guard isNew else { return }
+        order.succeededAt = gateway.elapsed
         book.count("\(order.kind.rawValue)_succeeded")
         if order.steps.contains("confirm") { book.count("challenge_passed_after_refusal") }
-        guard refunds, order.amount > 0, let id = intent["id"]?.text, chance(1, in: 4) else {
+        guard order.amount > 0, let id = intent["id"]?.text, chance(1, in: 4) else {
             return
         }
         client.send("POST", "/v1/refunds", "payment_intent=\(id)&amount=500") { [self] in

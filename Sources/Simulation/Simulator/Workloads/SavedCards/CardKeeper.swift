@@ -55,7 +55,9 @@ struct CardKeeper {
         book.detached.insert(method.card)
         // Chance seldom meets the one call of a removal.
         if shop.chance(1, in: 3) { for one in processors { one.tell("503 all count 1") } }
+        let end = book.beginChange(of: [method.card])
         client.send("POST", "/v1/payment_methods/\(method.id)/detach", "") {
+            end(gateway.elapsed)
             if $0["error"] == nil { book.count("detached") }
         }
     }
@@ -65,25 +67,31 @@ struct CardKeeper {
         guard let customer = client.pick(Array(shop.customers.dropFirst(2))),
             book.ended.insert(customer).inserted
         else { return }
+        let marks = book.holders.indices.filter { book.holders[$0].customer == customer }
+        let end = book.beginChange(of: marks.map { PayerCard(mark: $0) })
         guard shop.chance(1, in: 2) else {
             book.count("customer_deleted")
-            return client.send("DELETE", "/v1/customers/\(customer)", "")
+            return client.send("DELETE", "/v1/customers/\(customer)", "") { _ in
+                end(gateway.elapsed)
+            }
         }
-        client.send("POST", Self.jobs, "objects[customers][]=\(customer)") { follow($0) }
+        client.send("POST", Self.jobs, "objects[customers][]=\(customer)") { follow($0, end) }
     }
 
     private static let jobs = "/v1/privacy/redaction_jobs"
 
     /// A job fails if it meets a payment or a setup in flight.
-    private func follow(_ job: JSONText) {
+    private func follow(_ job: JSONText, _ end: @escaping (Duration) -> Void) {
         let path = "\(Self.jobs)/\(job["id"]?.text ?? "")"
         switch job["status"]?.text {
         case "validating", "redacting":
             gateway.schedule(after: .milliseconds(700)) {
-                client.send("GET", path, "") { follow($0) }
+                client.send("GET", path, "") { follow($0, end) }
             }
-        case "ready": client.send("POST", path + "/run", "") { follow($0) }
-        case let status: book.count("erasure_\(status ?? "refused")")
+        case "ready": client.send("POST", path + "/run", "") { follow($0, end) }
+        case let status:
+            end(gateway.elapsed)
+            book.count("erasure_\(status ?? "refused")")
         }
     }
 
@@ -102,7 +110,16 @@ struct CardKeeper {
             let isCharged = shop.chance(1, in: 2)
             if isCharged { processor.tell("notices late all 2000 count 1") }
             processor.tell("\(act.verb) card \(saved.id)")
+            awaitNotices(of: processor, book.beginChange(of: [card]))
             if isCharged { shop.charge(method, isOffSession: true) }
+        }
+    }
+
+    private func awaitNotices(of processor: WorldProcessor, _ end: @escaping (Duration) -> Void) {
+        gateway.schedule(after: .milliseconds(500)) {
+            processor.peek()
+            guard processor.waitingNoticeCount > 0 else { return end(gateway.elapsed) }
+            awaitNotices(of: processor, end)
         }
     }
 }

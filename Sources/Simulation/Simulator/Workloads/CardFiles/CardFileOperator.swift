@@ -1,4 +1,5 @@
 import CardFiles
+import Chaos
 import Node
 import Payments
 import Primitives
@@ -23,14 +24,18 @@ final class CardFileOperator: @unchecked Sendable {
     /// The exports that have begun.
     private(set) var exportCount = 0
 
-    private let gateway: GatewayWorld
-    private var world: World { gateway.world }
-    private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
+    /// Set when the cluster dies ahead of a restore: the script ends at its next result.
+    var isInterrupted = false
+    var random: SeededRandom
+
+    private unowned let run: SimulationRun
+    private var gateway: GatewayWorld { run.gateway }
+    private var desk: SimulatedOperator { run.desk }
     static let name = "ada"
 
-    init(_ gateway: GatewayWorld) {
-        self.gateway = gateway
-        owner = MerchantMode(merchant: gateway.merchant, isLive: false)
+    init(_ plan: WorkloadPlan, _ run: SimulationRun) {
+        (self.run, random) = (run, run.random(for: plan))
+        owner = MerchantMode(merchant: run.merchant(of: plan).id, isLive: false)
     }
 
     // MARK: Jobs
@@ -38,9 +43,9 @@ final class CardFileOperator: @unchecked Sendable {
     func begin<Value>(
         _ work: @escaping @Sendable (isolated Node) async throws -> Value
     ) -> Job<Value> {
-        let (job, node) = (Job<Value>(), gateway.nodes[gateway.pickNode(&world.random)])
+        let (job, node) = (Job<Value>(), gateway.nodes[gateway.pickNode(&random)])
         guard let running = node.running else { return job }
-        job.isLost = { [weak running, unowned node] in
+        job.isLost = { [weak running, node] in
             node.process.incarnation == nil || running == nil || node.running !== running
         }
         node.begin { node in
@@ -54,6 +59,7 @@ final class CardFileOperator: @unchecked Sendable {
     /// Nil when its node has ended, or it asks for a retry.
     func result<Value>(of job: Job<Value>) throws -> Result<Value, RunFault>? {
         try desk.wait("a command") { job.isDone }
+        if isInterrupted { throw RestoreInterruption() }
         if case .failure(let fault)? = job.result, fault.kind == .unavailable { return nil }
         return job.result
     }
@@ -71,15 +77,16 @@ final class CardFileOperator: @unchecked Sendable {
     }
 
     private func mayKill(_ own: Node) {
-        guard killCount > 0, world.random.chance(1, in: 4) else { return }
+        guard killCount > 0, random.chance(1, in: 4) else { return }
         killCount -= 1
-        let delay = Int64.random(in: 0...30_000, using: &world.random)
+        let delay = Int64.random(in: 0...30_000, using: &random)
         let victim =
-            world.random.chance(1, in: 3) ? gateway.nodes.first { $0.running === own } : nil
-        world.schedule(after: .microseconds(delay)) { [self] in
-            victim?.crash(.kill)
-            victim?.restart()
-            guard victim != nil || gateway.killLeader(of: gateway.askedGroup) else { return }
+            random.chance(1, in: 3) ? gateway.nodes.firstIndex { $0.running === own } : nil
+        run.world.schedule(after: .microseconds(delay)) { [self] in
+            guard
+                victim.map({ run.injector.crash($0, .kill) })
+                    ?? run.injector.killLeader(of: owner.merchant)
+            else { return }
             counts[victim == nil ? "leader_killed" : "node_killed", default: 0] += 1
         }
     }
@@ -88,7 +95,7 @@ final class CardFileOperator: @unchecked Sendable {
 
     /// Returns the lines of the mapping file.
     func importing(_ file: [UInt8], at node: isolated Node) async throws -> [[String]] {
-        let (desk, size) = (node.cardFiles, world.random.chance(1, in: 2) ? 1500 : 20_000)
+        let (desk, size) = (node.cardFiles, random.chance(1, in: 2) ? 1500 : 20_000)
         let ticket = try await desk.verify(
             owner, digest: sha256Digest(of: file), ImportOptions(), by: Self.name)
         var (number, mapping) = (0, [UInt8]())

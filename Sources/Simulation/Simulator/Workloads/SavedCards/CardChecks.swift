@@ -6,15 +6,13 @@ import Processors
 struct CardChecks {
     private let book: CardBook
     private let processors: [WorldProcessor]
-    private let losesNotices: Bool
+    private var losesNotices: Bool { processors.contains(where: \.hasLostNotices) }
     private var intents: [JSONText] = []
     /// The customers' payment methods that have a card at a processor.
     private(set) var attached: [JSONText] = []
 
-    init(_ shops: [CardShop], _ processors: [WorldProcessor], _ book: CardBook, losesNotices: Bool)
-        throws
-    {
-        (self.book, self.processors, self.losesNotices) = (book, processors, losesNotices)
+    init(_ shops: [CardShop], _ processors: [WorldProcessor], _ book: CardBook) throws {
+        (self.book, self.processors) = (book, processors)
         for shop in shops {
             intents += try shop.client.list("/v1/payment_intents")
             intents += try shop.client.list("/v1/setup_intents")
@@ -30,7 +28,7 @@ struct CardChecks {
         for processor in processors { processor.peek() }
     }
 
-    var violations: [String] { waiting + charges + methods + storedCards + successes }
+    var violations: [String] { waiting + methods + storedCards + successes }
 
     private var saved: [SimulatedSavedCard] { processors.flatMap(\.savedCards) }
 
@@ -60,13 +58,15 @@ struct CardChecks {
     }
 
     /// Each order is charged once at most, and with the card that its customer's payer entered.
-    private var charges: [String] {
-        let (lines, saved) = (processors.flatMap(\.lines), saved)
+    static func chargeFaults(_ book: CardBook, _ processors: [WorldProcessor]) -> [String] {
+        let (lines, saved) = (processors.flatMap(\.lines), processors.flatMap(\.savedCards))
         var found: [String] = []
         for order in book.orders where order.amount > 0 {
             let own = lines.filter { $0.amount == order.amount }
             let name = "the \(order.kind) of \(order.amount), \(order.path ?? "refused"),"
-            let count = own.count { $0.kind == .capture }
+            var count = own.count { $0.kind == .capture }
+            // An operator refunds a double that a break names.
+            if order.isLost, book.wasSurprised { count -= own.count { $0.kind == .refund } }
             if count > 1 { found.append("P2 \(name) was charged \(count) times") }
             for hold in own where hold.kind == .hold {
                 let used = saved.first { $0.payments.contains(hold.payment) }.map(PayerCard.init)
@@ -87,6 +87,7 @@ struct CardChecks {
                 book[card]?.customer == method["customer"]?.text,
                 let theirs = saved.first(where: { PayerCard($0) == card })
             else { return "P5 \(id) is not a card that its customer has entered" }
+            if book.doubted.contains(card) { return nil }
             if theirs.isRemoved {
                 return losesNotices && book.removed.contains(card)
                     ? nil : "P1 \(id) is attached, and \(theirs.id) is removed; \(story(of: card))"

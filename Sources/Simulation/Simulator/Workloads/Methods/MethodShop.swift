@@ -1,36 +1,59 @@
+import Chaos
+import Links
 import Payments
 import Primitives
 
 /// A shop that asks for money by regional methods, and cancels, retries and refunds by chance.
 final class MethodShop {
-    let client: ShopClient
-    /// Those of each link.
-    private let methods: [[Instrument.Kind]]
-    /// No two orders have one amount, so that a processor's line tells its order.
-    private var orders: [(amount: Int64, kind: Instrument.Kind, id: String?)] = []
-
-    init(_ gateway: GatewayWorld, methods: [[Instrument.Kind]]) {
-        self.methods = methods
-        client = ShopClient(gateway, origin: WorldBalancer.origin)
+    struct Order {
+        /// No two have the same, so that a processor's line tells its order.
+        let amount: Int64
+        let kind: Instrument.Kind
+        var id: String?
+        var answeredAt: Duration?
+        /// Whether a restore may have lost its key.
+        var isLost = false
     }
 
-    /// More than all other orders together. Its payer always pays.
-    static let largeAmount: Int64 = 1_500_000
+    let client: ShopClient
+    let merchant: MerchantID
+    private unowned let run: SimulationRun
+    private let plan: WorkloadPlan
+    private let processors: [WorldProcessor]
+    private(set) var orders: [Order] = []
+
+    init(_ plan: WorkloadPlan, _ run: SimulationRun, _ processors: [WorldProcessor]) {
+        (self.plan, self.run, self.processors) = (plan, run, processors)
+        (client, merchant) = (run.client(for: plan), run.merchant(of: plan).id)
+    }
+
+    func noteRestore() {
+        client.refusals = [400, 402, 404, 409]
+        for (place, order) in orders.enumerated()
+        where order.answeredAt.map(run.operations.mayHaveLost(answeredAt:)) ?? true {
+            orders[place].isLost = true
+        }
+    }
 
     func order() {
-        let amount = Int64.random(in: 200...900, using: &client.random) * 100
-        order(client.pick(client.pick(methods)!)!, about: amount)
-    }
-
-    func order(_ kind: Instrument.Kind, about round: Int64) {
-        let (amount, place) = (round + Int64(orders.count), orders.count)
-        let currencies = kind.rules!.currencies.map(\.code)
-        orders.append((amount, kind, nil))
+        let wanted = plan.options["method"]
+        let byLink = processors.map { processor in
+            processor.link.methods.filter { $0.rules != nil && (wanted ?? $0.name) == $0.name }
+        }
+        // The last two digits tell the merchant.
+        let amounts = (300..<900).map { Int64($0 * 100 + (75 + 2 * plan.merchant) % 100) }
+        guard let amount = client.pick(amounts.filter { self.kind(of: $0) == nil }),
+            let kind = client.pick(client.pick(byLink.filter { !$0.isEmpty }) ?? []),
+            let currencies = kind.rules?.currencies.map(\.code)
+        else { return }
+        let place = orders.count
+        orders.append(Order(amount: amount, kind: kind))
         let terms =
             "amount=\(amount)&currency=\(currencies.contains("eur") ? "eur" : currencies[0])"
             + "&confirm=true&payment_method_types[]=\(kind.name)&"
         client.send("POST", "/v1/payment_intents", terms + Self.method(kind)) { [self] answer in
             orders[place].id = (answer["error"]?["payment_intent"] ?? answer)["id"]?.text
+            orders[place].answeredAt = run.world.elapsed
         }
     }
 

@@ -1,0 +1,140 @@
+import Chaos
+import Payments
+import Primitives
+
+/// A merchant's devices, each of which sells once a second. Each sale must have one payment,
+/// however often it is uploaded.
+final class DeviceWorkload: Workload {
+    private unowned let run: SimulationRun
+    private let merchant: MerchantID
+    private let devices: [SimulatedDevice]
+    /// Nil for those of `load.devices`, whose network only steps take.
+    private let plan: WorkloadPlan?
+    /// The faults of the steps in force.
+    private var faults: Set<ChaosFault> = []
+    /// Whether a clock has jumped while a sale was waiting.
+    private var haveClocksJumped = false
+
+    private static let salesPerSize = 5
+    /// Enough for a host's quiet period, and the backoff of five attempts.
+    private static let sendingMax = Duration.seconds(240)
+
+    convenience init(_ plan: WorkloadPlan, _ run: SimulationRun) {
+        self.init(run, count: 2, plan: plan)
+    }
+
+    init(_ run: SimulationRun, count: Int, plan: WorkloadPlan? = nil) {
+        let owner = run.gateway.merchants[(plan?.merchant ?? 1) - 1]
+        (self.run, self.plan, merchant) = (run, plan, owner.id)
+        devices = (0..<count).map { number in
+            let name = (plan.map { "\($0.name)." } ?? "device") + "\(number + 1)"
+            return SimulatedDevice(
+                run.gateway, name: name, seed: derivedSeed(run.world.seed, name),
+                secretKey: owner.secretKey)
+        }
+    }
+
+    private var soldCount: Int { devices.reduce(0) { $0 + $1.soldCount } }
+    private var queuedCount: Int { devices.reduce(0) { $0 + $1.queuedCount } }
+
+    var counts: [String: Int] {
+        ["sale": soldCount, "charged_sale": devices.reduce(0) { $0 + $1.chargedCount }]
+    }
+
+    func open() throws {
+        for device in devices { device.start() }
+        try run.desk.wait("the registration") { devices.allSatisfy(\.isReady) }
+    }
+
+    func play() throws {
+        guard let plan else {
+            while !run.isLoadOver { try sell() }
+            return
+        }
+        var random = run.random(for: plan)
+        for _ in 0..<plan.size * Self.salesPerSize {
+            for device in devices {
+                if random.chance(1, in: 6), !faults.contains(.devicesOffline) {
+                    device.isOffline.toggle()
+                }
+                device.isTwice = random.chance(1, in: 2) || faults.contains(.devicesTwice)
+            }
+            try sell()
+        }
+    }
+
+    /// The amounts differ, so that an adopted charge tells its sale.
+    private func sell() throws {
+        for device in devices {
+            device.sell(Int64(20_000 + 4 * (soldCount % 2500) + (plan == nil ? 1 : 3)))
+        }
+        try run.world.run(for: .seconds(1))
+    }
+
+    func didRestore() {
+        for device in devices { device.forget(where: run.operations.mayHaveLost(answeredAt:)) }
+    }
+
+    /// Sales that wait for an operator, or for a window of doubt, go on while the books close.
+    func finish() throws {
+        for device in devices { device.close() }
+        try run.desk.wait("the uploads", why: { "\(waiting.prefix(3))" }) {
+            devices.allSatisfy { $0.isDone || !$0.awaited.isEmpty }
+        }
+        let end = run.world.elapsed + Self.sendingMax
+        while run.operations.restoreCount == 0, run.world.elapsed < end,
+            devices.flatMap(\.awaited).contains(where: { $0.reason != "needs_attention" })
+        {
+            try run.world.run(for: .milliseconds(500))
+        }
+        haveClocksJumped =
+            run.calendar.lead > 0 || run.world.skippedTime > .zero || run.scenario.has(.clockJump)
+    }
+
+    private var waiting: [String] { devices.flatMap(\.waiting) }
+
+    func attend(_ books: Books) throws -> [String] {
+        let isSent = !books.payments.contains { $0.offline != nil && $0.statusName == .processing }
+        if isSent { try run.desk.wait("the devices' audit") { devices.allSatisfy(\.isDone) } }
+        return waiting
+    }
+
+    func violations(in books: Books) -> [String] {
+        let charges = books.payments.filter {
+            $0.merchant == merchant && $0.amountReceived > $0.amountRefunded
+        }
+        let adopted = Set(charges.filter(\.isAdopted).map(\.amountReceived))
+        let doubles = charges.filter {
+            $0.offline?.device != nil && !$0.isAdopted && adopted.contains($0.amountReceived)
+        }
+        let lost = devices.flatMap(\.uncharged).filter {
+            !adopted.contains($0.amount) && !isExcused($0, books)
+        }
+        return devices.flatMap(\.violations) + lost.map { "P1 not charged: \($0.text)" }
+            + doubles.map { "P2 the sale of \($0.id) is also charged by an adopted payment" }
+    }
+
+    private func isExcused(_ sale: SimulatedDevice.Uncharged, _ books: Books) -> Bool {
+        let ages = [SaleRefusal.clockWrong, .tooOld].map(\.rawValue) + ["offline_payment_expired"]
+        if ages.contains(sale.reason) { return haveClocksJumped }
+        let told = run.counterparts.processors.flatMap(\.told)
+        return SaleRefusal(rawValue: sale.reason) == nil
+            && (run.scenario.has(.acquirerDeclining) || told.contains { $0.hasPrefix("decline") })
+    }
+
+    // MARK: Steps
+
+    func begin(_ fault: ChaosFault) -> FaultInjector.Probe {
+        set(fault, isOn: true)
+        return fault == .devicesOffline
+            ? ChaosRun.probe("a sale was queued without a network") { self.soldCount }
+            : ChaosRun.probe("sales were uploaded meanwhile") { self.soldCount - self.queuedCount }
+    }
+
+    func set(_ fault: ChaosFault, isOn: Bool) {
+        if isOn { faults.insert(fault) } else { faults.remove(fault) }
+        for device in devices {
+            if fault == .devicesOffline { device.isOffline = isOn } else { device.isTwice = isOn }
+        }
+    }
+}
