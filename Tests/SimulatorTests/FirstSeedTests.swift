@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -28,22 +29,22 @@ import Testing
             (options.nodeCount, options.edgeCount) = (3, 2)
             return try GatewayScenario.run(seed: 1, options: options).violations
         },
-        Simulation("files of cards") { try CardFileScenario.run(seed: 1).violations },
+        Simulation("files of cards") { try SimulatedChaos.verdict(.cardFiles(seed: 1)).violations },
         Simulation("founder") { try FounderScenario.run(seed: 1).violations },
         Simulation("full disk") { try FullDiskScenario.run(seed: 1) },
         Simulation("jurisdictions") { try JurisdictionScenario.run(seed: 1).violations },
-        Simulation("move") { try MoveScenario.run(seed: 1).violations },
+        Simulation("move") { try SimulatedChaos.verdict(.move(seed: 1)).violations },
         Simulation("moved") { try MovedScenario.run(seed: 1) },
         Simulation("packs") { try PackScenario.run(seed: 1).violations },
         Simulation("relay") { try RelayScenario.run(seed: 1) ? [] : ["not relayed"] },
         Simulation("release") {
-            try ReleaseScenario.run(seed: UInt64(ReleaseCase.allCases.count)).violations
+            try SimulatedChaos.verdict(.releases(seed: 1)).violations
         },
         Simulation("restarted") { try RestartedScenario.run(seed: 1).violations },
         Simulation("returning") { try ReturningScenario.run(seed: 1).violations },
         Simulation("rotation") { try RotationScenario.run(seed: 1) },
         Simulation("rule packs") { try RulePackScenario.run(seed: 1) },
-        Simulation("saved cards") { try SavedCardScenario.run(seed: 1).violations },
+        Simulation("saved cards") { try SimulatedChaos.verdict(.savedCards(seed: 1)).violations },
         Simulation("second start") { try SecondStartScenario.run(seed: 1) },
         Simulation("state fault") { try StateFaultScenario.run(seed: 1, spoils: true).violations },
         Simulation("state repair") { try StateRepairScenario.run(seed: 1).violations },

@@ -82,6 +82,8 @@ private enum PlayedWorld: String, CaseIterable {
     case devices
     /// Commands about one merchant's records race each other, through erasures and a split.
     case records
+    /// The plans of `sunny chaos search`, which aim at nothing.
+    case mixed
 
     /// The worlds of a seed, where a bug names none.
     static func ofSeed(_ seed: UInt64, hasBug: Bool) -> [PlayedWorld] {
@@ -142,16 +144,19 @@ private enum PlayedWorld: String, CaseIterable {
                 return PayerExplorer.World.allCases.compactMap {
                     PayerExplorer($0).violations.min()
                 }.first
-            case .methods: return try MethodScenario.run(seed: seed).violations.first
+            case .methods: return try SimulatedChaos.verdict(.methods(seed: seed)).violations.first
             case .billing:
-                return try BillingScenario.run(seed: seed, stepCount: 4).violations.first
-            case .move: return try MoveScenario.run(seed: seed).violations.first
-            case .cards: return try SavedCardScenario.run(seed: seed).violations.first
-            case .files: return try CardFileScenario.run(seed: seed).violations.first
-            case .releases: return try ReleaseScenario.run(seed: seed).violations.first
-            case .growth: return try GrowthScenario.run(seed: seed).violations.first
-            case .devices: return try DeviceScenario.run(seed: seed).violations.first
-            case .records: return try RecordScenario.run(seed: seed).violations.first
+                return try SimulatedChaos.verdict(.billing(seed: seed, stepCount: 4)).violations
+                    .first
+            case .move: return try SimulatedChaos.verdict(.move(seed: seed)).violations.first
+            case .cards: return try SimulatedChaos.verdict(.savedCards(seed: seed)).violations.first
+            case .files: return try SimulatedChaos.verdict(.cardFiles(seed: seed)).violations.first
+            case .releases:
+                return try SimulatedChaos.verdict(.releases(seed: seed)).violations.first
+            case .growth: return try SimulatedChaos.verdict(.growth(seed: seed)).violations.first
+            case .devices: return try SimulatedChaos.verdict(.devices(seed: seed)).violations.first
+            case .records: return try SimulatedChaos.verdict(.records(seed: seed)).violations.first
+            case .mixed: return MixedSearch.finding(of: seed)
             case .reputation:
                 _ = try ReputationScenario.run(nodeCount: 3, seed: seed)
                 return nil
@@ -182,7 +187,7 @@ enum GatewayMutants {
             print("seed \(seed)")
             for world in world.map({ [$0] }) ?? PlayedWorld.ofSeed(seed, hasBug: number > 0) {
                 guard let violation = world.violation(seed) else { continue }
-                print("found \(GatewayShrinker.check(of: violation))")
+                print("found \(PlanOutcome(failure: violation).symptoms[0])")
                 exit(3)
             }
         }

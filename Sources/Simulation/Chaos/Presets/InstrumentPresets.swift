@@ -13,7 +13,7 @@ extension ChaosScenario {
                 [
                     "payee": kind != .sepa && dice.oneIn(6) ? "merchant" : nil, "timeout": "3s",
                     "card_numbers": kind.takesCards ? "false" : nil,
-                    // A refund without a key counts as lost just after the workload's longest stall.
+                    // A refund without a key counts as lost just after the longest stall.
                     "quiet": [.pix: "750ms", .paystack: "75ms"][kind],
                 ])
         }
@@ -43,7 +43,8 @@ extension ChaosScenario {
         var plan = ChaosScenario(alone: work, seed: seed, links: links, seconds: 8, &dice)
         (plan.cluster.shardCount, plan.load.merchantCount) = (dice.oneIn(3) ? 2 : 1, 2)
         plan.cluster.options = ["routing": "weighted", "holds": "3s"]
-        plan.drawSteps(of: ChaosFault.ofGateway, every: 200...6000, &dice)
+        // Only an undisturbed archive tells exactly which cards a restore may lose.
+        if !restores { plan.drawSteps(of: ChaosFault.ofGateway, every: 200...6000, &dice) }
         return plan
     }
 

@@ -150,6 +150,8 @@ final class CardFileWorkload: Workload {
         try desk.wait("the flag for exports") {
             desk.begin { _ = await $0.change(.set(.cardExport, true)) }
             return gateway.topology.isOn(.cardExport)
+                && (!run.isCalm
+                    || gateway.nodes.allSatisfy { $0.topology?.isOn(.cardExport) ?? true })
         }
     }
 

@@ -7,6 +7,7 @@ import Node
 import Payments
 import Primitives
 import ProcessorHost
+import Processors
 import Treasury
 
 /// A shop whose payers send money by regional methods.

@@ -317,7 +317,7 @@ final class RecordRaces {
 
     func checkFirstPurchases(in books: Books) {
         for buyer in firstBuyers {
-            let count = books.compared.filter { $0.payment.terms.customer == CustomerID(buyer) }
+            let count = books.compared.filter { $0.payment.customer == CustomerID(buyer) }
                 .flatMap(\.theirs).count { $0.captured - $0.refunded == Self.planPrice / 2 }
             shop.expect(count <= 1, "a code for first purchases has paid \(count) times")
             if count > 0 { shop.counts["first_purchase", default: 0] += 1 }

@@ -34,11 +34,11 @@ final class RecordWorkload: Workload {
             if plan.isAimed, number == splitRound {
                 run.world.spawn("the split") { [self] in
                     try run.operations.split(merchant)
-                    shop.counts["split_amid_races"] = 1
                 }
             }
             do { try round() } catch is RestoreInterruption {
                 shop.counts["round_restored", default: 0] += 1
+                try run.desk.wait("the restore") { !run.operations.isRestoring }
                 shop.isInterrupted = false
             }
         }

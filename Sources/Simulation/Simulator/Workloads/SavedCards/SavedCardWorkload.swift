@@ -145,7 +145,7 @@ final class SavedCardWorkload: Workload {
             try awaitQuiet()
         }
         let quietAt = world.elapsed
-        try world.run(for: Operations.archiving + .milliseconds(1))
+        try world.run(for: Operations.archiving + .milliseconds(200))
         order.whileArchiveIsDown = { [self] in
             book.isBlind = !run.operations.mayHaveLost(answeredAt: quietAt)
             for _ in 0..<10 { try step() }
