@@ -19,7 +19,8 @@ final class NodeFaults: @unchecked Sendable {
     private var failedSyncCounts: [Int]
     /// Nodes that are restarted one after the other; the first is under way.
     private var restarting: [(node: Int, upgrades: Bool)] = []
-    private var nextPort: UInt16 = 7100
+    /// The port of each node for its peers.
+    private var ports: [UInt16]
     /// Whether a restore has replaced the cluster, so that no node is started any more.
     private var isRetired = false
 
@@ -30,6 +31,7 @@ final class NodeFaults: @unchecked Sendable {
         (self.gateway, nodes, membership) = (gateway, gateway.nodes, MembershipFaults(gateway))
         random = gateway.world.makeRandom("breaker")
         inForce = nodes.map { _ in [] }
+        ports = nodes.map { _ in 7000 }
         failedSyncCounts = nodes.map { _ in 0 }
     }
 
@@ -168,8 +170,10 @@ final class NodeFaults: @unchecked Sendable {
     }
 
     private func move(_ numbers: [Int]) -> FaultInjector.Probe {
-        nextPort += 1
-        let addresses = numbers.map { SocketAddress(host: nodes[$0].process.name, port: nextPort) }
+        for number in numbers { ports[number] += 1 }
+        let all = zip(nodes, ports).map { SocketAddress(host: $0.process.name, port: $1) }
+        let addresses = numbers.map { all[$0] }
+        for edge in gateway.edges { edge.point(at: all.map { ($0.host, $0) }) }
         for number in numbers { nodes[number].crash(.kill) }
         for node in nodes {
             node.configure(Dictionary(uniqueKeysWithValues: addresses.map { ($0.host, $0) }))

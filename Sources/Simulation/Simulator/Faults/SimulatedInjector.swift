@@ -238,7 +238,9 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
         }
     }
 
-    private func aim(_ disturbance: Disturbance) -> Bool {
+    /// Begins a fault, and ends it after its duration. False while the members change.
+    @discardableResult
+    func aim(_ disturbance: Disturbance) -> Bool {
         guard phase != .dead, membership.isAtRest else { return false }
         world.note("fault: aimed \(disturbance.fault.rawValue) of \(disturbance.subject)")
         let entry = Entry(disturbance, isAimed: true)
