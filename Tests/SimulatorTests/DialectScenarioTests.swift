@@ -5,27 +5,27 @@ import Testing
 
 /// The whole gateway at an acquirer of another dialect than the standard one.
 struct DialectScenarioTests {
-    private static let dialects = Dialect.shippedNames.dropFirst().compactMap(Dialect.shipped)
+    private static let dialects = Array(Dialect.shippedNames.dropFirst())
 
     @Test("seeds draw every dialect, and keep every promise", .tags(.long))
     func seeds() throws {
         var options = GatewayScenario.Options()
         options.dialects = Self.dialects
         var drawn: Set<String> = []
-        for seed in 1...12 as ClosedRange<UInt64> {
+        for seed in 1...2 * UInt64(Self.dialects.count) {
             let verdict = try GatewayScenario.run(seed: seed, options: options)
             #expect(verdict.violations.isEmpty, "seed \(seed) in \(verdict.dialect)")
             #expect(verdict.paymentCount > 0)
             drawn.insert(verdict.dialect)
         }
-        #expect(drawn == Set(Self.dialects.map(\.name)))
+        #expect(drawn == Set(Self.dialects))
     }
 
     @Test("three nodes keep every promise where the host assigns references and forgets reversals")
     func threeNodes() throws {
         var options = GatewayScenario.Options()
         options.nodeCount = 3
-        options.dialects = [try #require(Dialect.shipped("iso1987-bcd"))]
+        options.dialects = ["iso1987-bcd"]
         #expect(try GatewayScenario.run(seed: 1, options: options).violations.isEmpty)
     }
 }

@@ -16,7 +16,7 @@ import Testing
     @Test("a script is read as it was written")
     func text() throws {
         for seed in 1...30 as ClosedRange<UInt64> {
-            let script = try GatewayScenario.script(seed: seed, options: options(3))
+            let script = GatewayPreset(seed: seed, options(3)).script
             #expect(!script.faults.isEmpty)
             let read = try GatewayScript("# of a seed\n\n" + script.text)
             #expect(read == script, "seed \(seed)")
@@ -43,7 +43,7 @@ import Testing
 
     @Test("a seed's script, played, is the seed's run")
     func replay() throws {
-        let script = try GatewayScenario.script(seed: 5, options: options(3))
+        let script = GatewayPreset(seed: 5, options(3)).script
         let drawn = try GatewayScenario.run(seed: 5, options: options(3))
         let read = try GatewayScript(script.text)
         let played = try GatewayScenario.run(seed: 5, options: options().playing(read))
@@ -52,25 +52,12 @@ import Testing
         #expect(!drawn.faultCounts.isEmpty)
     }
 
-    @Test("a check is known by its words, not by names and amounts")
-    func checkNames() {
-        #expect(
-            GatewayShrinker.check(of: "P2 pi_7: the issuer holds 3 and should hold 0; x")
-                == "P2 the issuer holds and should")
-        #expect(
-            GatewayShrinker.check(of: "c0-3-create: a replay with other bytes, 7.5 seconds")
-                == "a replay with other bytes, seconds")
-    }
-
     @Test("looks out of an old cache are found, and need no fault")
     func staleLooks() throws {
         let options = options(flaw: .staleLooks)
         let verdict = try GatewayScenario.run(seed: 1, options: options)
         let violation = try #require(verdict.violations.first { $0.hasPrefix("P4") })
-        let script = try GatewayScenario.script(seed: 1, options: options)
-        var shrinker = GatewayShrinker(
-            seed: 1, options: options, script: script, violation: violation)
-        let result = try shrinker.shrink()
+        let result = try GatewayPreset(seed: 1, options).shrink(violation)
         #expect(result.script.faults.isEmpty)
         #expect(result.script.paymentCount < 5)
     }
@@ -84,17 +71,13 @@ import Testing
         for seed in 1...6 as ClosedRange<UInt64> where shrunkCount < 2 {
             let verdict = try GatewayScenario.run(seed: seed, options: options)
             guard let violation = verdict.violations.first else { continue }
-            let script = try GatewayScenario.script(seed: seed, options: options)
-            var shrinker = GatewayShrinker(
-                seed: seed, options: options, script: script, violation: violation,
-                runCountMax: 60)
-            let result = try shrinker.shrink()
+            let script = GatewayPreset(seed: seed, options).script
+            let result = try GatewayPreset(seed: seed, options).shrink(violation)
             #expect(result.script.faults.count <= 3, "seed \(seed)")
             #expect(result.script.faults.count < script.faults.count)
             let read = try GatewayScript(result.script.text)
             let again = try GatewayScenario.run(seed: seed, options: options.playing(read))
-            let checks = again.violations.map(GatewayShrinker.check)
-            #expect(checks.contains(GatewayShrinker.check(of: violation)), "seed \(seed)")
+            #expect(again.violations.contains(result.violation), "seed \(seed)")
             shrunkCount += 1
         }
         #expect(shrunkCount == 2)

@@ -1,3 +1,4 @@
+import Chaos
 import Simulator
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
     @Test("a release loses and doubles nothing", .tags(.long), arguments: ReleaseCase.allCases)
     func seeds(kind: ReleaseCase) throws {
         let place = try #require(ReleaseCase.allCases.firstIndex(of: kind))
-        let verdict = try ReleaseScenario.run(seed: UInt64(ReleaseCase.allCases.count + place))
+        let verdict = try SimulatedChaos.verdict(.releases(seed: UInt64(place)))
         #expect(verdict.violations == [])
         #expect(verdict.counts["case_\(kind)"] == 1)
         #expect(verdict.counts["payment", default: 0] > 50)

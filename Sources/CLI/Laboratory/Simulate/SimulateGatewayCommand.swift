@@ -1,4 +1,5 @@
 import ArgumentParser
+import Chaos
 import CommandKit
 import Dialects
 import Foundation
@@ -27,6 +28,9 @@ struct SimulateGatewayCommand: ParsableCommand {
 
     @Flag(help: "Print every step. Needs --seed.")
     var trace = false
+
+    @Flag(name: .customLong("print"), help: "Print the scenario of a seed, and do not run it.")
+    var prints = false
 
     @Flag(help: "Run each seed twice and compare the traces.")
     var twice = false
@@ -74,6 +78,7 @@ struct SimulateGatewayCommand: ParsableCommand {
     func validate() throws {
         for (option, isGiven) in [
             ("--trace", trace), ("--faults", faults != nil), ("--history", history != nil),
+            ("--print", prints),
         ] where isGiven && seeds.seed == nil {
             throw ValidationError("\(option) goes with --seed S")
         }
@@ -91,6 +96,9 @@ struct SimulateGatewayCommand: ParsableCommand {
 
     func run() throws {
         let options = try readOptions()
+        if prints, let seed = seeds.seed {
+            return print(ScenarioWriter.text(GatewayPreset(seed: seed, options).plan))
+        }
         var failures: [(seed: UInt64, problem: String)] = []
         var stepCount: UInt64 = 0
         var paymentCount = 0
@@ -139,7 +147,8 @@ struct SimulateGatewayCommand: ParsableCommand {
         options.nodeCount = nodes
         options.shardCount = shards
         let names = dialect == "any" ? Dialect.shippedNames : dialect.map { [$0] } ?? []
-        options.dialects = try names.map { try Dialect.load($0) }
+        for name in names { _ = try Dialect.load(name) }
+        options.dialects = names
         if let faults {
             let text = try Files.text(of: faults)
             do {
@@ -191,10 +200,8 @@ struct SimulateGatewayCommand: ParsableCommand {
     ) throws {
         var quiet = options
         quiet.onTraceLine = nil
-        let script = try GatewayScenario.script(seed: seed, options: quiet)
-        var shrinker = GatewayShrinker(
-            seed: seed, options: quiet, script: script, violation: problem)
-        let result = try shrinker.shrink()
+        let preset = GatewayPreset(seed: seed, quiet)
+        let (script, result) = (preset.script, try preset.shrink(problem))
         let path = try keptFile(seed, "faults")
         let lines = "# seed \(seed): \(result.violation.split(separator: "\n").first ?? "")\n"
         try write(Array((lines + result.script.text).utf8), to: path)

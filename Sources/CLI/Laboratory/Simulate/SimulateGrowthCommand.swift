@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateGrowthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -36,7 +36,7 @@ struct SimulateGrowthCommand: ParsableCommand {
         let wanted = name.flatMap(GrowthCase.init)
         try player.run(
             SeededWorld(name: "growth" + (name.map { " --case \($0)" } ?? "")) {
-                try GrowthScenario.run(seed: $0, wanted, onTraceLine: $1)
+                .growth(seed: $0, wanted)
             })
     }
 }

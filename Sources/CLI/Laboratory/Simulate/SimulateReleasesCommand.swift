@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateReleasesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -17,7 +17,6 @@ struct SimulateReleasesCommand: ParsableCommand {
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        try player.run(
-            SeededWorld(name: "releases") { try ReleaseScenario.run(seed: $0, onTraceLine: $1) })
+        try player.run(SeededWorld(name: "releases") { .releases(seed: $0) })
     }
 }

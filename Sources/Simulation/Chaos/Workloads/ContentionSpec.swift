@@ -1,3 +1,23 @@
 extension WorkloadSpec {
-    static let contention = WorkloadSpec(about: "clients and rivals act on the same payments")
+    static let contention = WorkloadSpec(
+        about: "clients and rivals act on the same payments; size is the payments of each client",
+        options: [
+            PlanOption("clients", .number(1...100), "the clients; by default 4"),
+            PlanOption("rivals", .flag, "false leaves each payment to its client"),
+            PlanOption("lookers", .number(0...20), "programs that keep reading at one node each"),
+            PlanOption("asked_nodes", .number(1...9), "all requests go to the first nodes"),
+            PlanOption(
+                "flaw", .choice(["stale-looks", "fresh-keys"]),
+                "a mistake of the clients, which the checks have to find"),
+        ], sizeMax: 1000, refusal: testCardRefusal,
+        fit: { workload, _, dice in workload.size = dice.draw(1...3) })
+
+    @Sendable static func testCardRefusal(_ workload: WorkloadPlan, _ plan: ChaosScenario)
+        -> PlanRefusal?
+    {
+        guard !plan.cluster.links.contains(where: \.takesTestCards) else { return nil }
+        return PlanRefusal(
+            "\(workload.kind.rawValue) needs a link that takes card numbers in test mode",
+            remedy: "add iso8583, stripe or adyen to cluster.acquirers")
+    }
 }

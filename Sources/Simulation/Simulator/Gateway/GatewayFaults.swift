@@ -9,8 +9,6 @@ final class GatewayFaults {
     private var rest: ArraySlice<GatewayFault>
     private(set) var counts: [String: Int] = [:]
     let membership: MembershipFaults
-    /// Called with a fault's name before it is injected.
-    var onFault: ((String) -> Void)?
     private var isStopped = false
     private let clients: [SimulatedClient]
     /// The nodes that are stopping.
@@ -51,7 +49,6 @@ final class GatewayFaults {
     }
 
     private func inject(_ fault: GatewayFault) {
-        onFault?(fault.label)
         counts[fault.label, default: 0] += 1
         world.note("fault: \(fault)")
         switch fault.kind {

@@ -1,10 +1,11 @@
-public import ISO8583
+import Chaos
+import ISO8583
 public import Linearizability
 import Node
 import Payments
 import Primitives
 
-/// One seeded run of the whole gateway: clients, nodes, one acquirer, and faults.
+/// Plays `GatewayPreset`, and reports the clients' history with the verdict.
 public enum GatewayScenario {
     public struct Options: Sendable {
         public var nodeCount = 1
@@ -13,8 +14,8 @@ public enum GatewayScenario {
         public var edgeCount = 0
         public var clientCount = 4
         public var paymentCount = 20
-        /// The seed draws the acquirer's dialect from these; empty for the standard one.
-        public var dialects: [Dialect] = []
+        /// Seeds take these dialects in turn, by name or path; empty for the standard one.
+        public var dialects: [String] = []
         /// False for a world in which nothing breaks.
         public var hasFaults = true
         /// The faults, in place of the seed's.
@@ -28,8 +29,6 @@ public enum GatewayScenario {
         /// The number of programs that query the newest payments, each by way of one node, again
         /// and again.
         public var lookerCount = 0
-        /// How often the merchant's back office does something to customers, cards and keys.
-        public var shopRoundCount = 6
         /// Something that is wrong on purpose.
         public var flaw: PlantedFlaw?
         /// Whether it is counted which faults meet which phases. The nodes are asked for it, so
@@ -37,10 +36,6 @@ public enum GatewayScenario {
         public var countsPhases = false
         /// How long things break.
         public var faultDuration: Duration = .seconds(60)
-        /// The time in which everything then has to come to rest: the links' silence, the clients'
-        /// remaining requests, the last hold's forty seconds, and the look for it half a minute
-        /// later.
-        public var settleDuration: Duration = .seconds(240)
         /// Receives every step, to examine one seed.
         public var onTraceLine: (@Sendable (String) -> Void)?
 
@@ -67,45 +62,55 @@ public enum GatewayScenario {
         /// The clients' history.
         public let history: PaymentHistory
         /// Empty when every promise was kept.
-        public fileprivate(set) var violations: [String]
+        public let violations: [String]
     }
 
-    /// Runs a seed on a thread of its own. A world that cannot go on, because a check failed in its
-    /// middle, a job escaped or a node did not start, is a violation as well; the verdict has the
-    /// history until then.
+    /// A world that cannot go on is a violation as well; the verdict has the history until then.
     public static func run(seed: UInt64, options: Options = Options()) throws -> Verdict {
-        var parameters = WorldParameters()
-        parameters.escapes = .failRun
-        parameters.onTraceLine = options.onTraceLine
-        let box = VerdictBox()
-        do {
-            return try World.simulate(seed: seed, parameters: parameters) { world in
-                let run = try GatewayRun(world, options)
-                let verdict = try run.play()
-                box.verdict = verdict
-                return verdict
-            }
-        } catch let failure as WorldFailure {
-            guard var verdict = box.verdict else { throw failure }
-            if verdict.violations.isEmpty { verdict.violations = ["\(failure)"] }
-            return verdict
+        let preset = GatewayPreset(seed: seed, options)
+        let labels = preset.plan.steps.map { preset.fault(of: $0)?.label }
+        let tally = FaultTally()
+        return try SimulatedChaos.play(
+            preset.plan, onTraceLine: options.onTraceLine,
+            prepare: { tally.follow($0, labels, countsPhases: options.countsPhases) }
+        ) { run, seen in
+            let workload = run.workloads.compactMap { $0 as? ContentionWorkload }[0]
+            let (gateway, group) = (run.gateway, workload.group)
+            // A run that broke off has not judged its history.
+            let rest = seen.violations.isEmpty ? [] : group.historyViolations
+            return Verdict(
+                seed: seed, dialect: gateway.dialect.name, traceHash: seen.traceHash,
+                stepCount: run.world.stepCount, virtualDuration: run.world.elapsed,
+                paymentCount: group.paymentCount,
+                requestCount: group.senders.reduce(0) { $0 + $1.requestCount },
+                nodeStartCount: gateway.nodeStartCount,
+                faultCounts: tally.counts.merging(workload.edgeFaults.counts, uniquingKeysWith: +),
+                expiredHoldCount: seen.counts["expired_hold"] ?? 0,
+                linkWriteCount: gateway.links.writeCount,
+                phaseCounts: tally.phases.take()?.counts ?? [:], history: group.recorder.history,
+                violations: seen.violations + rest.filter { !seen.violations.contains($0) })
         }
     }
 
-    /// Holds the verdict of a run that throws it away.
-    // Proof: the world's thread has ended when the caller's looks.
-    private final class VerdictBox: @unchecked Sendable {
-        var verdict: Verdict?
-    }
+    /// Counts the faults that begin, by their labels.
+    // Proof: only the world's thread uses it.
+    private final class FaultTally: @unchecked Sendable {
+        var counts: [String: Int] = [:]
+        var phases: PhaseWatch?
 
-    /// The size of a run of this seed, and its faults.
-    public static func script(seed: UInt64, options: Options = Options()) throws -> GatewayScript {
-        try World.simulate(seed: seed, parameters: WorldParameters()) { world in
-            let run = try GatewayRun(world, options)
-            return GatewayScript(
-                nodeCount: options.nodeCount, clientCount: options.clientCount,
-                paymentCount: options.paymentCount,
-                faultsEnd: options.faultDuration.wholeMilliseconds, faults: run.script)
+        /// - Parameter labels: of the steps, which begin in their order.
+        func follow(_ run: SimulationRun, _ labels: [String?], countsPhases: Bool) {
+            var rest = labels[...]
+            phases = countsPhases ? PhaseWatch(run.gateway) : nil
+            phases?.start()
+            run.chaos.objection = { [self] _ in
+                if case let label?? = rest.popFirst() {
+                    counts[label, default: 0] += 1
+                    phases?.note(label)
+                }
+                if rest.isEmpty { phases?.stop() }
+                return nil
+            }
         }
     }
 

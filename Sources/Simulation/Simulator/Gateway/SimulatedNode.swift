@@ -61,6 +61,8 @@ final class SimulatedNode: @unchecked Sendable {
     /// Changes the configuration of each start.
     var adjust: (inout NodeConfiguration) -> Void = { _ in }
     var onNotice: (NodeNotice) -> Void = { _ in }
+    /// Called for work that a defect has stopped without a crash.
+    var onDefect: (String) -> Void = { _ in }
     /// How often it found its vault unavailable.
     private(set) var vaultFailureCount = 0
     /// Bytes that no peer may send it, with their names.
@@ -87,6 +89,8 @@ final class SimulatedNode: @unchecked Sendable {
     private var archive: SimulatedArchive?
     /// The keyring's destination and the record of its copies; nil where keys wait for no copy.
     var keyringStore: SimulatedArchive?
+    /// Between `holdStart` and `releaseStart`: the start that waits.
+    private var heldStart: (() -> Void)?
     /// The next start fills the empty disk from the archive.
     private var restorePoint: RestorePoint?
     /// Starts that found a snapshot of which the journal had no mark.
@@ -142,7 +146,7 @@ final class SimulatedNode: @unchecked Sendable {
             ClusterPlan(
                 cluster: cluster, ownName: own, nodes: nodes, replicaCount: plan.replicaCount),
             shardCount: shardCount)
-        (copy.adjust, copy.onNotice) = (adjust, onNotice)
+        (copy.adjust, copy.onNotice, copy.onDefect) = (adjust, onNotice, onDefect)
         (copy.keyPolicy, copy.keyringStore) = (keyPolicy, keyringStore)
         return copy
     }
@@ -178,6 +182,9 @@ final class SimulatedNode: @unchecked Sendable {
     }
 
     func start(_ settings: Settings, restoredTo point: RestorePoint? = nil) {
+        guard heldStart == nil else {
+            return heldStart = { [unowned self] in start(settings, restoredTo: point) }
+        }
         // A restored cluster counts the terms of its links anew.
         (restorePoint, watch) = (point, point == nil ? settings.links : nil)
         hooks = settings.hooks
@@ -185,6 +192,11 @@ final class SimulatedNode: @unchecked Sendable {
         folders = settings.folders
         process.start { [unowned self] incarnation in boot(incarnation, settings) }
     }
+
+    /// Keeps the node, which is down, from starting until `releaseStart`.
+    func holdStart() { heldStart = { [unowned self] in restart() } }
+
+    func releaseStart() { heldStart.take()?() }
 
     /// Opens the rows of a shard with the keys of the last start, and seals others.
     func rowSealing(of group: GroupID) -> RowSealing { RowSealing(group, keys, life: 0) }
@@ -276,6 +288,9 @@ final class SimulatedNode: @unchecked Sendable {
                     switch notice {
                     case .linksOwned(let region, let term?):
                         watch?.began(region, term, node: name)
+                    case .work(.failed(let work, let why)),
+                        .work(.changed(let work, "failed", _, let why)):
+                        onDefect("P3 a defect has stopped \(work): \(why)")
                     case .stateRepaired: repairCount += 1
                     case .vault(.unavailable): vaultFailureCount += 1
                     default: break
@@ -447,7 +462,7 @@ final class SimulatedNode: @unchecked Sendable {
     func restart() {
         // A node that requests its seat is running too; one that was never started does not begin
         // here.
-        guard process.incarnation == nil, startCount > 0 else { return }
+        guard process.incarnation == nil, startCount > 0, heldStart == nil else { return }
         running = nil
         process.restart()
     }

@@ -23,7 +23,8 @@ final class SimulatedShop {
     private(set) var isDone = false
     /// Whether the server for events is known.
     private(set) var isListening = false
-    var onListening: (() -> Void)?
+    /// Counts the calls of `stop`: an answer to an earlier request is dropped.
+    private var stopCount = 0
 
     init(_ gateway: GatewayWorld, roundCount: Int, seed: UInt64) {
         self.gateway = gateway
@@ -38,8 +39,16 @@ final class SimulatedShop {
                 return world.fail("the server for events was refused: \(status)")
             }
             isListening = true
-            onListening?()
             next()
+        }
+    }
+
+    /// Drops its round, whose objects a restore may lose.
+    func stop() { (isDone, stopCount) = (true, stopCount + 1) }
+
+    private func schedule(after delay: Duration, _ action: @escaping () -> Void) {
+        gateway.schedule(after: delay) { [unowned self, before = stopCount] in
+            if stopCount == before { action() }
         }
     }
 
@@ -50,7 +59,7 @@ final class SimulatedShop {
         }
         remaining -= 1
         let pause = Int64.random(in: 500...6000, using: &random)
-        world.schedule(after: .milliseconds(pause)) { [unowned self] in
+        schedule(after: .milliseconds(pause)) { [unowned self] in
             switch remaining % 3 {
             case 0: keepCustomer()
             case 1: changeKeys()
@@ -175,7 +184,7 @@ final class SimulatedShop {
             case .refused(.keyHasEnded)?: completed(nil)
             // The nodes' files have not become an account yet, or a try was lost.
             case .refused?, .tooOld?, .unavailable?, nil:
-                world.schedule(after: .seconds(1)) { [unowned self] in
+                schedule(after: .seconds(1)) { [unowned self] in
                     change(command, completed)
                 }
             }
@@ -213,7 +222,7 @@ final class SimulatedShop {
                 return completed(response.status, json)
             }
             let pause = Int64.random(in: 300...2500, using: &random)
-            world.schedule(after: .milliseconds(pause)) { [unowned self] in
+            schedule(after: .milliseconds(pause)) { [unowned self] in
                 send(request, completed)
             }
         }
@@ -224,9 +233,9 @@ final class SimulatedShop {
         let end = world.elapsed + .seconds(30)
         func look() {
             guard !answer.isThere, world.elapsed < end else { return completed() }
-            world.schedule(after: .milliseconds(50), look)
+            schedule(after: .milliseconds(50), look)
         }
-        world.schedule(after: .milliseconds(5), look)
+        schedule(after: .milliseconds(5), look)
     }
 
     /// The number of the merchant's newest event; nil when no node tells.

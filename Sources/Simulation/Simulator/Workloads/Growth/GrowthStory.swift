@@ -3,14 +3,10 @@ import Primitives
 import Topology
 import Vault
 
-/// The events of a growing cluster: counted for the report, and told in full after a failure.
+/// The events of a growing cluster: counted for the report, and told in the trace.
 final class GrowthStory {
     private let gateway: GatewayWorld
-    private var lines: [String] = []
     var counts: [String: Int] = [:]
-
-    /// A split that never ends repeats its steps.
-    private static let lineCountMax = 80
 
     init(_ gateway: GatewayWorld) {
         self.gateway = gateway
@@ -19,13 +15,17 @@ final class GrowthStory {
     func tell(_ text: String, as name: String? = nil) {
         gateway.note(text)
         if let name { counts[name, default: 0] += 1 }
-        if lines.count < Self.lineCountMax {
-            lines.append("\(gateway.elapsed.wholeMilliseconds) ms: \(text)")
-        }
     }
 
-    /// The story, and each node's view at its end. Needs no further step of the world.
-    func report(open orders: [String]) -> [String] {
+    /// A timeout shows the placements, and each node's view.
+    func wait(
+        _ what: String, pauseMax: Duration = .milliseconds(200), _ isDone: () throws -> Bool
+    ) throws {
+        try SimulatedOperator(gateway: gateway, pauseMax: pauseMax).wait(
+            what, why: { state }, isDone)
+    }
+
+    private var state: String {
         let topology = gateway.topology
         func names(_ members: [MemberID]) -> String {
             members.map { topology[$0]?.name ?? "\($0)" }.joined(separator: ",")
@@ -34,7 +34,7 @@ final class GrowthStory {
             names(place.replicas) + (place.isSettled ? "" : " (moving)")
         }
         var state = [
-            "version \(topology.version), open orders \(orders), dead [\(names(topology.dead))]",
+            "version \(topology.version), dead [\(names(topology.dead))]",
             "topology on \(text(topology.meta))",
             "links on \(topology.linkShards.map { text($0.place) })",
         ]
@@ -51,6 +51,6 @@ final class GrowthStory {
             }
             state.append("\(node.process): \(view ?? "down")")
         }
-        return (lines + state).map { "| \($0)" }
+        return state.map { "\n| \($0)" }.joined()
     }
 }

@@ -34,6 +34,8 @@ final class SimulatedExporter: @unchecked Sendable {
         }
     }
 
+    func stop() { isOver = true }
+
     private func read(_ place: Int) {
         let (ask, isLate) = (progress.ask(place), complete != nil)
         gateway.nodes[gateway.pickNode(&random)].begin { node in
@@ -92,7 +94,7 @@ final class SimulatedExporter: @unchecked Sendable {
             let place = table.table.columns.lastIndex {
                 ["amount", "amount_captured", "net"].contains($0.name)
             }
-            // The tables of billing have none, and this world has no subscriptions.
+            // The tables of billing have none.
             guard let column = place else { continue }
             var present: [String: ArraySlice<LakeValue>] = [:]
             for row in (0..<table.count).map({ table[$0] }) {

@@ -33,12 +33,15 @@ final class EdgeFaults {
 
     func stop() {
         isStopped = true
-        for edge in gateway.edges { edge.restart() }
+        for edge in gateway.edges {
+            for node in gateway.nodes { world.fabric.heal(node.process, edge.process) }
+            edge.restart()
+        }
     }
 
     /// The edges that do not find all members again.
     func violations() throws -> [String] {
-        let names = gateway.nodes.map(\.process.name).sorted()
+        let names = gateway.servingNodes.map { gateway.nodes[$0].process.name }.sorted()
         var lost: [SimulatedEdge] { gateway.edges.filter { $0.connected != names } }
         if !lost.isEmpty { try world.run(for: .seconds(20)) }
         return lost.map { "\($0.process) is connected to \($0.connected) only" }

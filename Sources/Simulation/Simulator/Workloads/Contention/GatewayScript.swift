@@ -209,7 +209,7 @@ extension GatewayFault: CustomStringConvertible {
 
 extension Fault {
     /// The line for the control port that sets it.
-    fileprivate var command: String {
+    var command: String {
         // A decline is always of requests for money, and names no group.
         guard case .decline(let code) = effect else { return description }
         return "decline \(code)" + (remainingCount.map { " count \($0)" } ?? "")

@@ -1,4 +1,5 @@
 import Acquirer
+import Chaos
 import Cluster
 import Gateway
 import Primitives
@@ -11,12 +12,11 @@ final class GrowthFaults {
         case parent, child, topology
     }
 
-    private let gateway: GatewayWorld
-    private var world: World { gateway.world }
-    private var desk: SimulatedOperator {
-        SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(200))
-    }
+    private unowned let run: SimulationRun
+    private var gateway: GatewayWorld { run.gateway }
+    private var world: World { run.world }
     private let story: GrowthStory
+    private let losesPower: Bool
     private var random: SeededRandom
     private var aimed: [(step: SplitStep, action: () -> Void)] = []
     private var lastSplit = (parent: GroupID(0), child: GroupID(0))
@@ -24,19 +24,17 @@ final class GrowthFaults {
     private var dead: Set<Int> = []
     /// Faults and ends of faults that have their time.
     private var scheduledCount = 0
-    private var script: GatewayFaults?
+    private var isAbandoned = false
     /// Moments amid splits.
     private(set) var stepTimes: [Timestamp] = []
 
-    static let replaceAfter = Duration.seconds(5)
     private static let steps: [SplitStep] = [
         .clearing, .copying, .catchingUp, .fencing, .opening, .announcing, .purging,
     ]
 
-    init(_ gateway: GatewayWorld, _ story: GrowthStory) {
-        self.gateway = gateway
-        self.story = story
-        random = gateway.world.makeRandom("growth faults")
+    init(_ plan: WorkloadPlan, _ run: SimulationRun, _ story: GrowthStory) {
+        (self.run, self.story, random) = (run, story, run.random(for: plan, "faults"))
+        losesPower = plan.options.flag("power_loss")
     }
 
     private func draw(_ milliseconds: ClosedRange<Int64>) -> Duration {
@@ -46,7 +44,7 @@ final class GrowthFaults {
     private func after(_ delay: Duration, _ action: @escaping () -> Void) {
         scheduledCount += 1
         world.schedule(after: delay) { [unowned self] in
-            action()
+            if !isAbandoned { action() }
             scheduledCount -= 1
         }
     }
@@ -56,8 +54,7 @@ final class GrowthFaults {
     /// A parent's leader begins a step. One fault at a time, so that the next meets its successor.
     func reached(_ step: SplitStep, parent: GroupID, child: GroupID) {
         lastSplit = (parent, child)
-        stepTimes.append(
-            world.parameters.wallStart.advanced(byMilliseconds: world.elapsed.wholeMilliseconds))
+        stepTimes.append(run.calendar.wallNow)
         guard let place = aimed.firstIndex(where: { $0.step == step }) else { return }
         // A step is some commits, of one to some tens of milliseconds each.
         after(
@@ -93,10 +90,6 @@ final class GrowthFaults {
         leader(Role.allCases.randomElement(using: &random)!) ?? gateway.pickNode(&random)
     }
 
-    private func crash(_ place: Int) {
-        gateway.nodes[place].crash(random.chance(1, in: 3) ? .powerLoss : .kill)
-    }
-
     // MARK: Short faults
 
     func aimKill() {
@@ -112,33 +105,33 @@ final class GrowthFaults {
                 kill(role, at: step, patience: patience - 1)
             }
         }
-        let (node, time) = (gateway.nodes[place], draw(50...2500))
-        guard random.chance(5, in: 6) else {
-            story.tell("\(node.process), the \(role)'s leader, pauses", as: "leader_paused")
-            node.pause(for: time * 2)
-            return after(time * 2) {}
+        let time = draw(50...2500)
+        if random.chance(1, in: 6) {
+            guard inject(Disturbance(fault: .pause, nodes: [place], duration: time * 2)) else {
+                return
+            }
+            return story.tell("the \(role)'s leader pauses", as: "leader_paused")
         }
-        story.tell(
-            "\(node.process), the \(role)'s leader, is killed for \(time)",
-            as: "killed_\(role)_\(step.rawValue)")
-        crash(place)
-        after(time) { [unowned self] in if !dead.contains(place) { node.restart() } }
+        let fault: ChaosFault = random.chance(1, in: 3) ? .powerLoss : .kill
+        guard inject(Disturbance(fault: fault, nodes: [place], duration: time)) else { return }
+        story.tell("the \(role)'s leader is killed", as: "killed_\(role)_\(step.rawValue)")
+    }
+
+    @discardableResult
+    private func inject(_ fault: Disturbance) -> Bool {
+        after(fault.duration) {}
+        return run.injector.aim(fault)
     }
 
     func aimPartition() {
         aim("partition") { [unowned self] in
-            let one = gateway.nodes[victim()].process
-            let others = gateway.nodes.map(\.process).filter { $0 !== one }.shuffled(using: &random)
+            let one = victim()
+            let out = gateway.nodes.indices.filter { $0 != one }.shuffled(using: &random)
                 .dropFirst(random.chance(1, in: 4) ? 1 : 0)
-            let (direction, time) = (
-                ["from", "to", "both", "both"].randomElement(using: &random)!, draw(300...8000)
-            )
-            story.tell("\(one) is cut off (\(direction)) \(others) for \(time)")
-            for other in others {
-                if direction != "from" { world.fabric.cut(from: one, to: other) }
-                if direction != "to" { world.fabric.cut(from: other, to: one) }
-                after(time) { [unowned self] in world.fabric.heal(one, other) }
-            }
+                .map { ChaosWay(from: .node(one), to: .node($0)) }
+            let back = out.map(\.back)
+            let ways = [out, back, out + back, out + back].randomElement(using: &random)!
+            inject(Disturbance(fault: .partition, ways: ways, duration: draw(300...8000)))
         }
     }
 
@@ -163,35 +156,15 @@ final class GrowthFaults {
         gateway.tellAcquirer(.set(fault))
     }
 
-    func beginScript() {
-        let start = world.elapsed.wholeMilliseconds
-        let drawn = GatewayFault.script(seed: random.next(), nodeCount: 3, through: 12_000)
-            .filter { $0.kind != .quiet }.map { GatewayFault(at: start + $0.at / 3, $0.kind) }
-        story.tell("faults: \(drawn)")
-        script = GatewayFaults(gateway, clients: [], script: drawn)
-        script?.start()
-    }
-
-    /// Replaces each node's program, while a split is asked for.
-    func upgrade() throws {
-        for node in gateway.nodes.shuffled(using: &random) {
-            try world.run(for: draw(200...1500))
-            if gateway.slots.count > gateway.shardCount {
-                world.fail("a split began before \(node.process) was upgraded")
-            }
-            story.tell("\(node.process) is upgraded")
-            node.crash(.kill)
-            node.versions = .current
-            node.restart()
-        }
-    }
-
     // MARK: Dead nodes
 
     private func setDead(_ places: Set<Int>) {
         story.tell("dead: \(places.sorted().map { gateway.nodes[$0].process })")
-        for place in places.subtracting(dead).sorted() { crash(place) }
-        for place in dead.subtracting(places).sorted() { gateway.nodes[place].restart() }
+        for place in places.subtracting(dead).sorted() {
+            gateway.nodes[place].crash(losesPower || random.chance(1, in: 3) ? .powerLoss : .kill)
+            gateway.nodes[place].holdStart()
+        }
+        for place in dead.subtracting(places).sorted() { gateway.nodes[place].releaseStart() }
         dead = places
         gateway.balancedNodes = gateway.nodes.indices.filter { !dead.contains($0) }
     }
@@ -229,7 +202,8 @@ final class GrowthFaults {
             let before = gateway.topology.dead
             setDead(
                 Set(gateway.nodes.indices.shuffled(using: &random).prefix(gateway.nodes.count / 2)))
-            after(Self.replaceAfter + draw(2000...5000)) { [unowned self] in
+            after((run.scenario.cluster.replaceAfter ?? .zero) + draw(2000...5000)) {
+                [unowned self] in
                 if !gateway.topology.dead.allSatisfy(before.contains) {
                     world.fail("nodes are replaced while half of them are down")
                 }
@@ -242,12 +216,14 @@ final class GrowthFaults {
     var isWhole: Bool {
         let topology = gateway.topology
         let living = gateway.nodes.indices.filter { !dead.contains($0) }.map { gateway.nodes[$0] }
+            .filter { !$0.hasDeparted }
         let members = living.compactMap { topology.node(called: $0.process.name)?.id }
         let places = topology.shards + topology.linkShards.map(\.place) + [topology.meta]
         return topology.isSettled && !members.contains(where: topology.isDead)
             && living.allSatisfy { $0.topology?.epoch == topology.epoch }
             && places.allSatisfy {
-                $0.replicas.count >= 3 && $0.replicas.allSatisfy(members.contains)
+                $0.replicas.count >= min(3, living.count)
+                    && $0.replicas.allSatisfy(members.contains)
             }
     }
 
@@ -255,10 +231,12 @@ final class GrowthFaults {
     func end() throws {
         _ = try world.run(limit: world.elapsed + .milliseconds(1500)) { aimed.isEmpty }
         aimed = []
-        script?.stop()
-        gateway.tellAcquirer(.reset)
-        try desk.wait("the faults and replacements") {
-            scheduledCount == 0 && script?.membership.isAtRest != false
-        }
+        try story.wait("the faults and replacements") { scheduledCount == 0 }
+    }
+
+    /// A restored copy has other machines.
+    func abandon() {
+        if !dead.isEmpty { gateway.balancedNodes = nil }
+        (dead, isAbandoned) = ([], true)
     }
 }
