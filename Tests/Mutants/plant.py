@@ -37,7 +37,7 @@ GATEWAY_EXPLORERS = [
     "Tests/PaymentsTests/PayerWalk.swift",
     "Tests/PaymentsTests/WaitAudit.swift",
 ]
-GATEWAY_IMPORTS = ["Primitives", "Payments", "Connectors", "Clearing", GATEWAY_ROOM]
+GATEWAY_IMPORTS = ["Primitives", "Payments", "Connectors", "Clearing", "Chaos", GATEWAY_ROOM]
 
 # The programs of the copy, and the folders beside this file that hold them.
 RUNNERS = {"mutants": "Runner", "gatewayMutants": "GatewayRunner"}

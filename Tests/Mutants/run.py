@@ -40,6 +40,9 @@ TRAPS = [-signal.SIGILL, -signal.SIGTRAP, -signal.SIGABRT]
 # More seeds and worlds than fit any budget.
 AMOUNT = "100000"
 
+# An unaimed search has ten minutes on two cores, and runs on one here.
+SEARCH_SECONDS = 1200
+
 
 def program_of(finder: str) -> str:
     return "gatewayMutants" if finder == plant.GATEWAY_FINDER else "mutants"
@@ -144,10 +147,11 @@ def main() -> int:
                 f"without a bug, {finder}: {FINDERS[finder]} played in {took:.0f} s, nothing found",
                 flush=True,
             )
-        runs = [
-            (bug, pool.submit(play, programs, bug.number, *finder_and_world(bug), options.seconds))
-            for bug in wanted
-        ]
+        runs = []
+        for bug in wanted:
+            finder, world = finder_and_world(bug)
+            seconds = SEARCH_SECONDS if world == "mixed" else options.seconds
+            runs.append((bug, pool.submit(play, programs, bug.number, finder, world, seconds)))
         for bug, run in runs:
             found, where, took = run.result()
             if found is None:

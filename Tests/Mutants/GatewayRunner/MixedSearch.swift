@@ -1,0 +1,47 @@
+import Chaos
+import Glibc
+import Primitives
+import Simulator
+
+/// Plays and shrinks the plans of `sunny chaos search`, each in a process of its own.
+enum MixedSearch {
+    /// A person can still read a scenario of this length.
+    private static let stepCountMax = 5
+
+    /// Nil also for a planted bug's failure that stays too long, so that the search goes on.
+    static func finding(of seed: UInt64) -> String? {
+        guard let symptom = symptoms(of: .mixed(seed: seed)).first else { return nil }
+        guard plantedBug > 0 else { return symptom }
+        let plan = PlanShrinker.shrink(.mixed(seed: seed)) { symptoms(of: $0).contains(symptom) }
+        print(ScenarioWriter.text(plan))
+        return plan.steps.count <= stepCountMax ? symptom : nil
+    }
+
+    private static func symptoms(of plan: ChaosScenario) -> [String] {
+        // Swift hides `fork` because of threads. Between two worlds there is only this one.
+        let fork = unsafeBitCast(dlsym(nil, "fork"), to: (@convention(c) () -> pid_t).self)
+        var ends: [Int32] = [0, 0]
+        let child = pipe(&ends) == 0 ? fork() : -1
+        guard child >= 0 else {
+            print("no process can be started")
+            exit(64)
+        }
+        if child == 0 {
+            let text = outcome(of: plan).symptoms.joined(separator: "\n")
+            _exit(write(ends[1], text, text.utf8.count) < 0 ? 1 : 0)
+        }
+        close(ends[1])
+        defer { close(ends[0]) }
+        var (bytes, byte, status) = ([UInt8](), UInt8(0), Int32(0))
+        while read(ends[0], &byte, 1) == 1 { bytes.append(byte) }
+        waitpid(child, &status, 0)
+        if [SIGILL, SIGTRAP, SIGABRT].contains(status & 0x7F) { return ["a trap"] }
+        return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+    }
+
+    private static func outcome(of plan: ChaosScenario) -> PlanOutcome {
+        do { return PlanOutcome(plan, try SimulatedChaos.run(plan)) } catch {
+            return PlanOutcome(failure: "\(error)")
+        }
+    }
+}
