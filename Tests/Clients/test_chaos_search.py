@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from support.chaos import SCENARIOS, broken, play
-from support.demo import SUNNY, run
+from support.demo import binary, run
 
 SMALL = "about: a\nexpect: b\ncluster: {nodes: [eu], shards: 1}\n"
 
@@ -46,15 +46,20 @@ def test_a_failure_shrinks_to_a_file_that_fails_alike(tmp_path: Path) -> None:
     assert any(" ".join(text.split()).startswith(comment) for text in broken(verdict))
 
 
+def kill_children(parent: int) -> None:
+    for name in filter(str.isdigit, os.listdir("/proc")):
+        # Processes end meanwhile.
+        with contextlib.suppress(OSError):
+            if f"\nPPid:\t{parent}\n".encode() in Path("/proc", name, "status").read_bytes():
+                os.kill(int(name), signal.SIGKILL)
+
+
 def test_a_plan_whose_process_dies_is_shrunk_too(tmp_path: Path) -> None:
     words = ["chaos", "search", "--seeds", "1..99", "--first", "--jobs", "1", "--to", tmp_path]
-    with subprocess.Popen([SUNNY, *words, "-o", "json"], stdout=subprocess.PIPE) as search:
+    with subprocess.Popen([binary(), *words, "-o", "json"], stdout=subprocess.PIPE) as search:
         while search.poll() is None:
-            # Threads and children end meanwhile.
-            with contextlib.suppress(OSError, subprocess.TimeoutExpired):
-                for children in Path(f"/proc/{search.pid}/task").glob("*/children"):
-                    for child in children.read_text().split():
-                        os.kill(int(child), signal.SIGKILL)
+            kill_children(search.pid)
+            with contextlib.suppress(subprocess.TimeoutExpired):
                 search.wait(0.01)
         [failure] = json.loads(search.communicate()[0])["failures"]
     assert search.returncode == 1

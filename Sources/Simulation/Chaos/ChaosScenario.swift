@@ -395,6 +395,7 @@ extension ChaosScenario {
         if step.fault == .restore, load.hasWebhooks || load.subscriptionCount > 0 {
             return "a restore with load.webhooks or load.subscriptions"
         }
+        if step.fault == .restore, cluster.places.count == 1 { return "a restore of one node" }
         let others = steps.filter { $0.fault.subject == .acquirer && $0.name != step.name }
         return step.fault.subject == .acquirer && others.contains(where: step.overlaps)
             ? "more than one fault of the acquirer at a time" : nil

@@ -102,8 +102,8 @@ extension ChaosStep {
                 "no customers come", "raise load.rate"
             ),
             (
-                fault == .restore && cluster.places.count == 1,
-                "restore needs a cluster with an id", "name three nodes or more"
+                fault == .lull && !load.workloads.contains { $0.kind == .contention },
+                "only the clients of contention rest", "add contention to load.workloads"
             ),
             (
                 fault.subject == .edges && cluster.edgeCount == 0, "the cluster has no edges",

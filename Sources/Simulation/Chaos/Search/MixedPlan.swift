@@ -95,7 +95,7 @@ private struct MixedPlan {
         let hasRenewals = plan.load.subscriptionCount > 0
         let odds: [(ChaosFault, Int)] = [
             (.upgrade, 10), (.split, 5), (.backup, 8), (.keyRotation, 4), (.restore, 5),
-            (.dayEnd, hasRenewals ? 1 : 4), (.dayEnd, 8),
+            (.dayEnd, hasRenewals ? 1 : 4), (.dayEnd, 8), (.restore, 20),
         ]
         for (fault, count) in odds where dice.oneIn(count) {
             let step = step(fault)
