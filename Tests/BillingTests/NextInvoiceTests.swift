@@ -122,6 +122,10 @@ import Testing
         let (world, dearer) = (move.world, move.world.price(2000))
         world.now = date("2026-07-10")
         #expect(throws: BillingRefusal.self) { try world.swap(move.id, to: dearer) }
+        #expect(throws: BillingRefusal.self) { try world.update(move.id) { $0.anchor = .now } }
+        #expect(throws: BillingRefusal.self) {
+            try world.update(move.id) { $0.collectionPause = .set(.init(behavior: .keepAsDraft)) }
+        }
         try world.advance(hours: 4)
         try world.swap(move.id, to: dearer)
         #expect(world.invoices.map(\.total) == [1000, 1000, 1000])
@@ -202,6 +206,10 @@ import Testing
         for price in [world.price(2000), listed] {
             try world.advance(hours: 24)
             try world.swap(move.id, to: price)
+        }
+        // One that is paused already gets the finding too.
+        if amount == "500" {
+            try world.update(move.id) { $0.collectionPause = .set(.init(behavior: .keepAsDraft)) }
         }
         var terms = NewPrice(try #require(DecimalAmount(amount)), listed.currency)
         terms.recurring = listed.recurring

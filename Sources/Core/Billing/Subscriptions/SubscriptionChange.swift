@@ -58,7 +58,7 @@ struct SubscriptionChange {
             guard work.now < until else { throw .busy }
             guard turn == .none else { throw .moving(.promised) }
         }
-        try requireBilledPast(from: old, to: new)
+        try requireBilledPast(from: old, to: new, turn)
         move(&new, by: turn, at: time)
         if turn == .restart, old.isInTrial, let ending = try Renewal(work: work).ending(of: new) {
             try Renewal(work: work).endTrial(of: new, by: ending)
@@ -111,18 +111,21 @@ struct SubscriptionChange {
 
     /// After an outage or a move's hold, a subscription can be several periods behind. Those keep
     /// the terms that the payer had then.
-    private func requireBilledPast(from old: Subscription, to new: Subscription) throws(BillingStop)
+    private func requireBilledPast(from old: Subscription, to new: Subscription, _ turn: Turn)
+        throws(BillingStop)
     {
         guard !work.isPreview, old.period.end < work.now, old.status != .paused else { return }
         func rates(_ one: Subscription) -> [[IdentifierStem]] {
             ([one.taxRates] + one.items.map(\.taxRates)).map { $0.map(\.id.stem) }
         }
         guard changed(old.items, new.items).isEmpty, rates(old) == rates(new),
-            old.discounts.map(\.id) == new.discounts.map(\.id)
+            old.discounts.map(\.id) == new.discounts.map(\.id), turn == .none,
+            old.collectionPause == new.collectionPause
         else {
             throw .invalid(
                 "Earlier periods of this subscription are still to be billed. Change its items, "
-                    + "discounts or tax rates once its current period includes the present.")
+                    + "discounts, tax rates, anchor, trial or pause once its current period "
+                    + "includes the present.")
         }
     }
 

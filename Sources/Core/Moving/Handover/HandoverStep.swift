@@ -25,47 +25,65 @@ public enum HandoverStep: Sendable {
         case .marking: self = sides.source.hasHeldEnd ? .wait : Marking(sides).step
         case .returning: self = Returning(sides).step
         case .atSource, .promised, .done:
-            self = Self.repricing(sides) ?? PromiseCheck(sides: sides).step ?? Self.resting(sides)
+            self = Self.repricing(sides) ?? Self.checking(sides) ?? Self.resting(sides)
         }
     }
 
     /// Gives a promised item the plan that it has at Stripe under the same id. Release 0.4.0 took
-    /// the catalog's, and a promise's digest has only the id. The shop may have chosen the plan of
-    /// an item that it has changed since, so that renewal waits for it as a draft.
+    /// the catalog's, and a promise's digest has only the id.
     private static func repricing(_ sides: BothSides) -> Self? {
         var change = HandoverChange(sides)
         for promise in sides.handover.promises {
-            guard var here = sides.here[promise.subscription], here.status.ended == nil,
-                let there = sides.there(here.id)
+            guard var here = sides.here[promise.subscription], let there = sides.there(here.id)
             else { continue }
-            for (place, item) in here.items.enumerated() {
-                guard let own = there.copy?.items.first(where: { $0.number == item.number })?.price,
-                    own.id == item.price.id, !own.hasTerms(of: item.price),
-                    // After a later release's cut-over, only the shop can have chosen a newer plan.
-                    own.created > item.price.created || !sides.marker.isBound(to: there.json)
-                else { continue }
-                let found = NewPrice(termsOf: item.price).difference(from: NewPrice(termsOf: own))
-                let start = max(here.period.start, here.freeUntil ?? here.period.start)
-                let asks = found != nil && item.debits.contains { $0.period.start > start }
-                if asks {
-                    guard there.hasEnded else { continue }
-                    here.collectionPause = here.collectionPause ?? .init(behavior: .keepAsDraft)
-                } else {
-                    here.items[place].price = own
-                }
-                guard let detail = found?.detail else { continue }
-                let result =
-                    asks ? "; check its items, and unset pause_collection" : ", which now applies"
-                let stay = Stay(.otherPrice, detail + result)
-                    .gated(isKnown: sides.bindsMarkers)
-                // One entry takes one finding for a subscription.
-                change.findings.removeAll { $0.foreign == there.foreign }
-                change.findings.append(
-                    .init(kind: .subscription, foreign: there.foreign, stay: stay))
-            }
-            if here != sides.here[here.id] { change.move.handed.append(here) }
+            let plans = otherPlans(of: here, sides)
+            guard !plans.isEmpty, !plans.contains(where: \.mayBeChosen) else { continue }
+            for plan in plans { here.items[plan.place].price = plan.price }
+            change.move.handed.append(here)
+            guard let detail = plans.compactMap(\.detail).last else { continue }
+            let stay = Stay(.otherPrice, "\(detail), which now applies")
+                .gated(isKnown: sides.bindsMarkers)
+            change.findings.append(.init(kind: .subscription, foreign: there.foreign, stay: stay))
         }
         return change.move.handed.isEmpty ? nil : .commit(change)
+    }
+
+    /// The step of `PromiseCheck`. The shop may have chosen the plan of an item that it has changed
+    /// since the cut-over, so that subscription's renewals wait for it as drafts.
+    private static func checking(_ sides: BothSides) -> Self? {
+        let step = PromiseCheck(sides: sides).step
+        guard case .commit(var change)? = step else { return step }
+        for (place, next) in change.move.handed.enumerated() where next.custody == .own {
+            guard let there = sides.there(next.id),
+                let detail = otherPlans(of: next, sides).compactMap(\.detail).first
+            else { continue }
+            change.move.handed[place].collectionPause =
+                next.collectionPause ?? .init(behavior: .keepAsDraft)
+            let stay = Stay(.otherPrice, "\(detail); check its items, and unset pause_collection")
+                .gated(isKnown: sides.bindsMarkers)
+            // One entry takes one finding for a subscription.
+            change.findings.removeAll { $0.foreign == there.foreign }
+            change.findings.append(.init(kind: .subscription, foreign: there.foreign, stay: stay))
+        }
+        return .commit(change)
+    }
+
+    /// Stripe's plans that have the id of an item's price, and other terms.
+    private static func otherPlans(of here: Subscription, _ sides: BothSides) -> [(
+        place: Int, price: Price, detail: String?, mayBeChosen: Bool
+    )] {
+        guard here.status.ended == nil, let there = sides.there(here.id) else { return [] }
+        let start = max(here.period.start, here.freeUntil ?? here.period.start)
+        return here.items.enumerated().compactMap { place, item in
+            guard let own = there.copy?.items.first(where: { $0.number == item.number })?.price,
+                own.id == item.price.id, !own.hasTerms(of: item.price),
+                // After a later release's cut-over, only the shop can have chosen a newer plan.
+                own.created > item.price.created || !sides.marker.isBound(to: there.json)
+            else { return nil }
+            let found = NewPrice(termsOf: item.price).difference(from: NewPrice(termsOf: own))
+            let isChanged = item.debits.contains { $0.period.start > start }
+            return (place, own, found?.detail, found != nil && isChanged)
+        }
     }
 
     private static func resting(_ sides: BothSides) -> Self {
