@@ -684,10 +684,10 @@ let package = Package(
         tests(
             of: "Simulator",
             [
-                "Cluster", "Connectors", "Dialects", "EdgeWire", "Environment", "Gateway",
+                "Chaos", "Cluster", "Connectors", "Dialects", "EdgeWire", "Environment", "Gateway",
                 "ISO8583",
-                "Journal", "Linearizability", "Links", "MerchantAPI", "Payments", "PeerWire",
-                "Primitives", "Raft", "StateStore", "Vault",
+                "Journal", "Linearizability", "Links", "MerchantAPI", "Node", "Payments",
+                "PeerWire", "Primitives", "Raft", "StateStore", "Vault",
             ], optimized: true),
         tests(
             of: "Settings",

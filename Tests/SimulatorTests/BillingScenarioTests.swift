@@ -1,19 +1,21 @@
+import Chaos
 import Simulator
 import Testing
 
 @Suite struct BillingScenarioTests {
     @Test("forty days are billed once, through faults, a split, downtime and a restore")
     func days() throws {
-        let verdict = try BillingScenario.run(seed: 2, stepCount: 4)
+        let verdict = try SimulatedChaos.verdict(.billing(seed: 2, stepCount: 4))
         #expect(verdict.violations == [])
         #expect(verdict.counts["charge_adopted"] != nil)
+        #expect(verdict.counts["canceled_behind"] != nil)
     }
 
     @Test("so is a year at each kind of link", .tags(.long))
     func years() throws {
         var seen: Set<String> = []
         for seed in 1...4 as ClosedRange<UInt64> {
-            let verdict = try BillingScenario.run(seed: seed)
+            let verdict = try SimulatedChaos.verdict(.billing(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             #expect(verdict.counts["period"] ?? 0 > 400, "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
@@ -29,7 +31,7 @@ import Testing
     func refusals() throws {
         var seen: Set<String> = []
         for seed in 1...2 as ClosedRange<UInt64> {
-            let verdict = try BillingScenario.run(seed: seed, hasRefusals: true)
+            let verdict = try SimulatedChaos.verdict(.refusals(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             #expect(verdict.counts["card_stopped"] == 5, "seed \(seed)")
             seen.formUnion(verdict.counts.keys)
@@ -40,6 +42,6 @@ import Testing
 
     @Test("a restore that loses a change of an amount", .tags(.long), arguments: [5, 6, 7])
     func lostChange(seed: UInt64) throws {
-        #expect(try BillingScenario.run(seed: seed, stepCount: 4).violations == [])
+        #expect(try SimulatedChaos.verdict(.billing(seed: seed, stepCount: 4)).violations == [])
     }
 }

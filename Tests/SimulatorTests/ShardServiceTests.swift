@@ -1,5 +1,7 @@
+import Chaos
 import Environment
 import Gateway
+import Node
 import Primitives
 import Simulator
 import StateStore
@@ -55,12 +57,22 @@ private actor OversizedService: ShardService {
 }
 
 @Suite struct ShardServiceTests {
+    private func bill(with services: @escaping @Sendable (ShardGateway) -> [any ShardService])
+        throws -> MoneyScenario.Verdict
+    {
+        try SimulatedChaos.verdict(
+            .billing(seed: 1, stepCount: 4),
+            adjust: { configuration in
+                configuration.furtherServices = { [own = configuration.furtherServices] in
+                    own($0) + services($0)
+                }
+            })
+    }
+
     @Test("a chore whose entry is too large is set aside at all nodes, and billing goes on")
     func oversizedEntry() throws {
         let recorder = CallRecorder()
-        let verdict = try BillingScenario.run(seed: 1, stepCount: 4) {
-            [OversizedService($0, recorder)]
-        }
+        let verdict = try bill { [OversizedService($0, recorder)] }
         #expect(verdict.violations == [])
         #expect(Set(recorder.calls.map { $0[1] }) == ["false"])
         // Once under all leaders of a shard, and once more in the restored cluster.
@@ -70,7 +82,7 @@ private actor OversizedService: ShardService {
     @Test("services begin and open in the list's order, and end in reverse")
     func order() throws {
         let recorder = CallRecorder()
-        let verdict = try BillingScenario.run(seed: 1, stepCount: 4) { recorder.services(of: $0) }
+        let verdict = try bill { recorder.services(of: $0) }
         #expect(verdict.violations == [])
         let steps = [
             ("begin a, begin b", "B"), ("open a, open b", "O"), ("flush a, flush b", "F"),

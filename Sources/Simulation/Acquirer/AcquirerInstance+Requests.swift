@@ -76,6 +76,7 @@ extension AcquirerInstance {
         _ transaction: AcquirerTransaction, _ groups: [MessageGroup]
     ) -> AcquirerTransaction.Outcome {
         if wasReversed { return .declined(.invalidTransaction) }
+        if let code = declinesByAmount[transaction.amount] { return .declined(code) }
         if let code = control.takeDecline(groups) { return .declined(code) }
         if card.requiresAuthentication(circumstances) { return .declined(.authenticationRequired) }
         guard card.responseCode.isApproved else { return .declined(card.responseCode) }

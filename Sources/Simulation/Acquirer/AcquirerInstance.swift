@@ -94,6 +94,7 @@ public struct AcquirerInstance: Sendable {
     var desk: SettlementDesk?
     /// The faults that the host shows.
     public internal(set) var control: ControlState
+    var declinesByAmount: [Int64: ResponseCode] = [:]
     /// Connections that signed off and not on again; the shell bounds the connections.
     private var signedOff: Set<SessionID> = []
     /// The sessions, where each station has one.

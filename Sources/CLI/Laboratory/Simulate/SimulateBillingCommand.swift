@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateBillingCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -32,9 +32,8 @@ struct SimulateBillingCommand: ParsableCommand {
     func run() throws {
         try player.run(
             SeededWorld(name: refusals ? "billing --refusals" : "billing --steps \(steps)") {
-                [steps, refusals] in
-                try BillingScenario.run(
-                    seed: $0, stepCount: steps, hasRefusals: refusals, onTraceLine: $1)
+                [steps, refusals] seed in
+                refusals ? .refusals(seed: seed) : .billing(seed: seed, stepCount: steps)
             })
     }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Simulator
+import Chaos
 
 struct SimulateMoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -21,6 +21,6 @@ struct SimulateMoveCommand: ParsableCommand {
 
     func run() throws {
         try player.run(
-            SeededWorld(name: "move") { try MoveScenario.run(seed: $0, onTraceLine: $1) })
+            SeededWorld(name: "move") { seed in ChaosScenario.move(seed: seed) })
     }
 }

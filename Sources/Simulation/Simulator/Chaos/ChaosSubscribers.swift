@@ -3,20 +3,20 @@ import MerchantAPI
 import Primitives
 
 /// The shop's daily subscriptions in a scenario, on any back-end. Each `day-end` renews all of them
-/// at once. Afterwards the API has to show that every period was billed once, and charged at most
-/// once; the back-end compares the charges with the acquirer's journal.
+/// at once. With real processes, the API then has to show that every period was billed once, and
+/// charged at most once. Virtual time has `BillingChecks` instead.
 package final class ChaosSubscribers {
     private let front: any GatewayFront
     private let total: Int
     private let nightCount: Int
     private var random: SeededRandom
     private var begunCount = 0
-    private var enrolledCount = 0
+    private(set) var customers: [String] = []
     private var auditEnd: Duration?
     /// Nil until the audit has ended.
     private var findings: [String]?
 
-    private static let amount: Int64 = 700
+    static let amount: Int64 = 700
     private static let inFlightMax = 16
     /// Two ticks of the scheduler, and the renewals that they find.
     private static let patience = Duration.seconds(90)
@@ -29,7 +29,7 @@ package final class ChaosSubscribers {
         if total == 0 { findings = [] }
     }
 
-    package var areEnrolled: Bool { enrolledCount == total }
+    package var areEnrolled: Bool { customers.count == total }
     package var areAudited: Bool { findings != nil }
     package var violations: [String] { findings ?? ["P7 the subscriptions could not be read"] }
 
@@ -56,7 +56,7 @@ package final class ChaosSubscribers {
         send("POST", "/v1/customers", card, key: "customer-\(number)") { [self] customer in
             let form = "customer=\(customer["id"]?.text ?? "")&\(item)&trial_end=\(start)"
             send("POST", "/v1/subscriptions", form, key: "subscription-\(number)") { [self] _ in
-                enrolledCount += 1
+                customers.append(customer["id"]?.text ?? "")
                 enrollNext(item, from: start)
             }
         }

@@ -6,6 +6,8 @@ import WebWire
 /// The promises of a move, held to the invoices and balances of both sides.
 struct MoveChecks {
     let books: BillingBooks
+    let money: Books
+    let office: BillingOffice
     let stripe: WatchedStripe
     let shop: MovingShop
     /// Also those of a cluster that a restore has replaced.
@@ -50,11 +52,15 @@ struct MoveChecks {
         let billed = billedHere(sold)
         if !billed.isEmpty, sold.mustStay { return "P2 \(sold.id) had to stay, and has moved" }
         if billed.isEmpty, sold.mustMove { return "P3 \(sold.id) has stayed without a cause" }
-        let periods = billed.map(\.period.start.seconds).map {
-            (start: $0, quantity: sold.quantity(at: $0))
+        let (starts, ours) = (billed.map(\.period.start.seconds), billed.map(\.total))
+        let latest = sold.doubledAt ?? .max
+        let times = [latest] + starts.map { $0 - 1 }.filter { latest - sold.jump..<latest ~= $0 }
+        let theirs = times.map { time in
+            stripe.stripe.totals(
+                of: sold.id, starts.map { (start: $0, quantity: $0 > time ? 2 : 1) })
         }
-        let (ours, theirs) = (billed.map(\.total), stripe.stripe.totals(of: sold.id, periods))
-        return ours == theirs ? nil : "P2 \(sold.id) was billed \(ours), and Stripe bills \(theirs)"
+        return theirs.contains(ours)
+            ? nil : "P2 \(sold.id) was billed \(ours), and Stripe bills \(theirs[0])"
     }
 
     private var cardFaults: [String] {
@@ -82,7 +88,8 @@ struct MoveChecks {
         // The shop's clock is that of Stripe's last input.
         let last = sold.canceledAt ?? stripe.seconds
         if start > last + 1 { return "P2 \(sold.id) was billed from \(start), after its end" }
-        return end >= last - Self.recentSeconds ? nil : "P3 \(sold.id) is billed only until \(end)"
+        let first = last - (sold.canceledAt == nil ? 0 : sold.jump)
+        return end >= first - Self.recentSeconds ? nil : "P3 \(sold.id) is billed only until \(end)"
     }
 
     /// A world lasts for minutes, in which a period may end unnoticed.
@@ -105,7 +112,7 @@ struct MoveChecks {
             return "P2 \(sold.id) is billed by " + (isThere ? "both sides" : "neither side")
         }
         let quantity = isThere ? there["quantity"].integer : here.items.first?.quantity
-        return quantity == sold.quantity(at: .max) ? nil : "P1 \(sold.id) has lost a change"
+        return quantity == (sold.doubledAt == nil ? 1 : 2) ? nil : "P1 \(sold.id) has lost a change"
     }
 
     /// Credits are used by invoices, or still lie with the side that bills.
@@ -128,19 +135,23 @@ struct MoveChecks {
     }
 
     private var chargeFaults: [String] {
-        let charged = books.charges.map(\.captured).reduce(0, +)
+        let checks = BillingChecks(books, money, office)
+        let charged = checks.charges.values.joined().reduce(0) { $0 + $1.sum(.capture) }
         let due = books.invoices.compactMap { $0.finalization?.amountDue }.reduce(0, +)
         let unpaid = books.invoices.filter { $0.status == .open }
             .map { "; \($0.id) is open, and \($0.collection)" }
         return charged == due
-            ? []
+            ? checks.strays
             : ["P2 the gateway has charged \(charged) for invoices of \(due)" + unpaid.joined()]
     }
 
     /// The shop's own changes carry no marker. A new endpoint has no id before its call.
     private var auditFaults: [String] {
-        stripe.writes.compactMap { request, at in
-            guard request.isOfMove else { return nil }
+        stripe.writes.compactMap { request, at, elapsed in
+            // The log of an original is read only before the move's own restore.
+            let isLost =
+                !office.isUndisturbed && office.run.operations.mayHaveLost(answeredAt: elapsed)
+            guard request.isOfMove, !isLost else { return nil }
             let words = request.path.split(separator: "/").flatMap {
                 FormText.pairs($0.utf8).map(\.name)
             }

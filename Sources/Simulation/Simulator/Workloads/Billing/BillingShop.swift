@@ -9,42 +9,51 @@ final class BillingShop {
         let customer: String
     }
 
-    let client: ShopClient
-    /// The customers whose cards are declined.
-    private(set) var debtors: Set<String> = []
-    private(set) var released: Set<InvoiceID> = []
-    private(set) var cases: [String] = []
-    private let gateway: GatewayWorld
+    private let office: BillingOffice
     /// The daily and the weekly one come first, and are never canceled.
     private var sold: [Sold] = []
+    /// Two daily ones.
+    private var quitters: [Sold] = []
     private var priceCount = 0
-    private var desk: SimulatedOperator {
-        SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(200))
-    }
+    private var client: ShopClient { office.client }
 
     private static let cards = ["mastercard", "amex", "visa", "visa", "visa_debit"]
 
-    init(_ gateway: GatewayWorld) {
-        (self.gateway, client) = (gateway, ShopClient(gateway, origin: WorldBalancer.origin))
-        // A subscription may have ended before its cancellation.
-        client.refusals.append(404)
-    }
+    init(_ office: BillingOffice) { self.office = office }
 
     func open() throws {
         for interval in ["day", "week"] {
             subscribe(every: interval)
-            try awaitAnswers()
+            try office.awaitAnswers()
         }
         subscribe(every: "month")
         subscribe(every: "month", "&trial_period_days=14")
         subscribe(every: "week")
         try addDebtor()
+        let count = sold.count
+        for _ in 0..<2 { subscribe(every: "day") }
+        try office.awaitAnswers()
+        (quitters, sold) = (Array(sold[count...]), Array(sold[..<count]))
+    }
+
+    /// Cancels one at once, and one for the end of its period.
+    func cancelQuitters() {
+        guard let first = quitters.first, let last = quitters.last else { return }
+        client.send("DELETE", "/v1/subscriptions/\(first.id)", "")
+        client.send("POST", "/v1/subscriptions/\(last.id)", "cancel_at_period_end=true") {
+            [office] answer in
+            let item = answer["items"]?["data"]?.elements.first
+            guard let end = (item?["current_period_end"] ?? answer["current_period_end"])?.integer,
+                end < answer["canceled_at"]?.integer ?? 0
+            else { return }
+            office.count("canceled_later_behind")
+        }
     }
 
     /// Its first invoice after the trial fails, and is retried until the subscription ends.
     func addDebtor() throws {
         subscribe(every: "month", "&trial_period_days=5", card: "chargeCustomerFail")
-        try awaitAnswers()
+        try office.awaitAnswers()
     }
 
     /// Sends a request, which the next fault may meet.
@@ -66,7 +75,7 @@ final class BillingShop {
         ]
         guard let (name, act) = client.pick(acts) else { return }
         if name.hasPrefix("canceled") { sold.removeAll { $0.id == one.id } }
-        cases.append(name)
+        office.count(name)
         act()
     }
 
@@ -75,39 +84,30 @@ final class BillingShop {
         create("/v1/coupons", "percent_off=50&duration=forever") { [self] coupon, _ in
             create("/v1/customers/\(sold[0].customer)", "coupon=\(coupon)") { _, _ in }
         }
-        try awaitAnswers()
+        try office.awaitAnswers()
     }
 
     /// Pays the invoices whose attempts an outage has put off.
     func payInterrupted(in books: BillingBooks) throws {
-        for invoice in books.invoices where !debtors.contains("\(invoice.customer)") {
+        for invoice in books.invoices where !office.debtors.contains(invoice.customer) {
             guard case .scheduled = invoice.collection else { continue }
             client.send("POST", "/v1/invoices/\(invoice.id)/pay", "")
         }
-        try awaitAnswers()
+        try office.awaitAnswers()
     }
 
     /// Pays the debtors' open invoices with new cards.
     func payDebts(in books: BillingBooks) throws {
         for invoice in books.invoices
-        where invoice.status == .open && debtors.contains("\(invoice.customer)") {
+        where invoice.status == .open && office.debtors.contains(invoice.customer) {
             guard case .scheduled = invoice.collection else { continue }
-            cases.append("debt_paid_in_lost_time")
+            office.count("debt_paid_in_lost_time")
             let attach = "/v1/payment_methods/pm_card_discover/attach"
             create(attach, "customer=\(invoice.customer)") { [self] card, _ in
                 client.send("POST", "/v1/invoices/\(invoice.id)/pay", "payment_method=\(card)")
             }
         }
-        try awaitAnswers()
-    }
-
-    /// Ends the hold of an invoice, after a look at the adopted payments.
-    func release(_ invoice: Invoice, isCharged: Bool) {
-        cases.append(isCharged ? "held_and_charged" : "held_and_not_charged")
-        released.insert(invoice.id)
-        let action = isCharged || !debtors.contains("\(invoice.customer)") ? "pay" : "void"
-        let form = isCharged ? "paid_out_of_band=true" : ""
-        client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
+        try office.awaitAnswers()
     }
 
     private func subscribe(every interval: String, _ more: String = "", card given: String? = nil) {
@@ -118,7 +118,7 @@ final class BillingShop {
             + "&product_data[name]=Plan"
         create("/v1/prices", price) { [self] price, _ in
             create("/v1/customers", "name=Ada") { [self] customer, _ in
-                if given != nil { debtors.insert(customer) }
+                office.add(customer: customer, isDebtor: given != nil)
                 let attach = "/v1/payment_methods/pm_card_\(card)/attach"
                 create(attach, "customer=\(customer)") { [self] method, _ in
                     let form =
@@ -138,15 +138,17 @@ final class BillingShop {
     private func create(
         _ path: String, _ form: String, _ next: @escaping (String, JSONText) -> Void
     ) {
-        client.send("POST", path, form) { [gateway] answer in
-            guard let id = answer["id"]?.text else {
-                return gateway.fail("P1 \(path): \(answer["error"]?["message"]?.text ?? "")")
+        let run = office.run
+        client.send("POST", path, form) { answer in
+            if let id = answer["id"]?.text { return next(id, answer) }
+            // A restore may have lost an object of the request before.
+            let isMissing = answer["error"]?["code"]?.text == "resource_missing"
+            let mayBeLost = run.operations.isRestoring || run.operations.restoreCount > 0
+            let isDeclined = answer["error"]?["type"]?.text == "card_error"
+            guard self.office.isUndisturbed || !(isMissing && mayBeLost || isDeclined) else {
+                return
             }
-            next(id, answer)
+            run.gateway.fail("P1 \(path): \(answer["error"]?["message"]?.text ?? "")")
         }
-    }
-
-    private func awaitAnswers() throws {
-        try desk.wait("the shop's requests") { client.openCount == 0 }
     }
 }

@@ -11,7 +11,7 @@ final class WatchedStripe: @unchecked Sendable {
     /// Gets the events for an endpoint.
     var didNotify: (_ endpoint: String, _ body: [UInt8]) -> Void = { _, _ in }
     /// The gateway's calls other than reads, with their times.
-    private(set) var writes: [(request: WebRequest, at: Timestamp)] = []
+    private(set) var writes: [(request: WebRequest, at: Timestamp, elapsed: Duration)] = []
     /// The calls that were over the limit of their endpoint.
     private(set) var limitedCount = 0
     fileprivate(set) var stripe = SimulatedStripe()
@@ -21,8 +21,11 @@ final class WatchedStripe: @unchecked Sendable {
     /// Their lines and notifications leave with the host's next input.
     private var unsent: [ProcessorTurn] = []
 
+    /// Of the account that the dashboard shows.
+    var key: String?
     /// The latest time that a node may have now.
     var latestTime: () -> Timestamp? = { nil }
+    var elapsed: () -> Duration = { .zero }
     var note: (String) -> Void = { _ in }
 
     init(seed: UInt64) { random = SeededRandom(seed: seed) }
@@ -35,7 +38,7 @@ final class WatchedStripe: @unchecked Sendable {
     /// Its answer, which may be an error. Null until the host has started.
     @discardableResult
     func call(_ method: String, _ path: String, _ form: String = "") -> JSONValue {
-        guard let key = last?.accounts.first?.apiKey else { return .null }
+        guard let key else { return .null }
         let request = WebRequest(
             method, "/v1/\(path)?\(form)", headers: [("Authorization", "Bearer \(key)")])
         guard let response = deliver(request) else { return .null }
@@ -66,7 +69,7 @@ final class WatchedStripe: @unchecked Sendable {
         -> WebResponse
     {
         let fault = willTake(request) ?? fault
-        if request.method != "GET" { writes.append((request, latestTime() ?? turn.now)) }
+        if request.method != "GET" { writes.append((request, latestTime() ?? turn.now, elapsed())) }
         let response = play(&turn) { stripe.onRequest(request, fault: fault, &$0) }
         if response.status == 429, fault == nil { limitedCount += 1 }
         let form = String(decoding: request.body, as: UTF8.self)

@@ -19,7 +19,8 @@ final class MovingShop {
         /// Each is changed once at most, so that the outcome depends on no order.
         fileprivate var isChanged = false
 
-        func quantity(at time: Int64) -> Int64 { time > doubledAt ?? .max ? 2 : 1 }
+        /// The seconds by which the test clock may have jumped while its change was under way.
+        fileprivate(set) var jump: Int64 = 0
 
         fileprivate init(_ json: JSONValue) {
             (id, customer) = (json["id"].text ?? "", json["customer"].text ?? "")
@@ -27,7 +28,7 @@ final class MovingShop {
         }
     }
 
-    private enum Past: String, CaseIterable {
+    enum Past: String, CaseIterable {
         case deletedPlan = "plan_deleted"
         case reusedPlan = "plan_id_reused"
         /// Its discount expands to the new coupon, so that only the preview shows the old one.
@@ -38,30 +39,35 @@ final class MovingShop {
         case surcharge = "hidden_surcharge"
     }
 
-    let client: ShopClient
+    enum StaffAct: CaseIterable { case cancel, cancelLater, billAnew, double }
+
     private(set) var sold: [Sold] = []
     /// The sum of each customer's credits.
     private(set) var credits: [(customer: String, amount: Int64)] = []
     /// The subscriptions of which `customer.subscription.deleted` has come, by any way.
     private(set) var heardDeleted: Set<String> = []
-    private(set) var cases: [String] = []
     private(set) var oldEndpoint = ""
     /// The card that has become the steady subscriber's default at Stripe.
     private(set) var newCard: String?
     /// A subscriber without credits or changes, the last of `credits`.
     private var steady: String { credits.last?.customer ?? "" }
-    private let gateway: GatewayWorld
+    /// A lead of the test clock that the cluster is known to have.
+    var knownLead: Int64 = 0
+    private let office: BillingOffice
     private let stripe: WatchedStripe
+    private var retryCount = 0
+    private var client: ShopClient { office.client }
+    private var gateway: GatewayWorld { office.run.gateway }
 
-    private static let hook = "url=https://shop.example/hook&enabled_events[]=*"
+    private static let url = "https://moving.example/hook"
+    private static let hook = "url=\(url)&enabled_events[]=*"
 
-    init(_ gateway: GatewayWorld, _ stripe: WatchedStripe) {
-        (self.gateway, self.stripe) = (gateway, stripe)
-        client = ShopClient(gateway, origin: WorldBalancer.origin)
-        client.refusals.append(404)
+    init(_ office: BillingOffice, _ stripe: WatchedStripe) {
+        (self.office, self.stripe) = (office, stripe)
         // Days pass between two attempts here, after which an endpoint that has failed is disabled.
-        gateway.hooks.failureCountMax = 0
-        gateway.hooks.didReceive = { [unowned self] in hear($0) }
+        let hooks = SimulatedHooks(gateway.world, name: "move", failureCountMax: 0)
+        hooks.didReceive = { [unowned self] in hear($0) }
+        gateway.hooks.others[Self.url] = hooks
         stripe.didNotify = { [unowned self] in if $0 == oldEndpoint { hear($1) } }
     }
 
@@ -75,15 +81,15 @@ final class MovingShop {
 
     /// Twelve customers. One is in debt, one has two subscriptions, one has none, one has a past,
     /// and one is steady.
-    func open() {
+    func open(past: Past?) {
         let types = [
             "customer.subscription.deleted", "invoice.paid", "invoiceitem.updated", "sku.created",
         ]
         let aged =
-            "url=https://shop.example/hook&simulated[past]=true"
+            "url=\(Self.url)&simulated[past]=true"
             + types.map { "&enabled_events[]=\($0)" }.joined()
         let isAged = draw(0...2) == 0
-        if isAged { cases.append("retired_event_types") }
+        if isAged { office.count("retired_event_types") }
         oldEndpoint = make("webhook_endpoints", isAged ? aged : Self.hook)
         client.send("POST", "/v1/webhook_endpoints", Self.hook)
         let off = client.pick(["percent_off=10", "percent_off=33.3", "amount_off=250&currency=usd"])
@@ -103,8 +109,7 @@ final class MovingShop {
         let both = addCustomer()
         for interval in ["month", "week"] { subscribe(both, interval) }
         _ = addCustomer()
-        // Each seven seeds in a row have every past.
-        subscribe(with: Past.allCases[Int(gateway.world.seed % UInt64(Past.allCases.count))])
+        subscribe(with: past ?? client.pick(Past.allCases) ?? .deletedPlan)
         let mode = draw(0...1) == 0 ? "classic" : "flexible"
         let last = subscribe(addCustomer(), to: addPlan("basic"), "&billing_mode[type]=\(mode)")
         (last.isChanged, last.mustMove) = (true, true)
@@ -113,7 +118,7 @@ final class MovingShop {
     }
 
     private func subscribe(with past: Past) {
-        cases.append(past.rawValue)
+        office.count(past.rawValue)
         let customer = addCustomer(
             card: past == .indianCard ? "in" : "visa", past == .ownID ? "&id=ada@shop.example" : "")
         let coupon = "id=\(past == .sharedID ? "gold" : "friends")&duration=forever&percent_off="
@@ -139,27 +144,28 @@ final class MovingShop {
         make("customers/\(steady)", "invoice_settings[default_payment_method]=\(new)")
         newCard = new
         guard draw(0...1) == 0, let old = settings["default_payment_method"].text else {
-            return cases.append("default_changed_at_stripe")
+            return office.count("default_changed_at_stripe")
         }
-        cases.append("card_replaced_at_stripe")
+        office.count("card_replaced_at_stripe")
         make("payment_methods/\(old)/detach", "")
     }
 
     /// Sends a request before a run, and again with its idempotency key after it. A second credit
     /// would show in the balance, and a second update would undo a later one.
     func retry(across run: () throws -> Void) throws {
-        let (place, isCredit, key) = (takeCustomer(), draw(0...1) == 0, "retry-\(cases.count)")
+        retryCount += 1
+        let (place, isCredit, key) = (takeCustomer(), draw(0...1) == 0, "move-retry-\(retryCount)")
         let customer = "/v1/customers/\(credits[place].customer)"
         let (path, form) =
             isCredit
             ? (customer + "/balance_transactions", "amount=-70&currency=usd")
             : (customer, "description=\(key)")
-        cases.append(isCredit ? "credit_retried" : "update_retried")
+        office.count(isCredit ? "credit_retried" : "update_retried")
         let first = try post(path, form, key: key)
         if isCredit, first != nil { credits[place].amount -= 70 }
         let later = isCredit ? first : try post(customer, "description=later", key: nil)
         try run()
-        guard first != nil, later != nil else { return cases.append("shop_refused") }
+        guard first != nil, later != nil else { return office.count("shop_refused") }
         if try post(path, form, key: key) != first {
             gateway.fail("P1 a retry of \(path) has another answer")
         } else if !isCredit, try client.get(customer)["description"]?.text == key {
@@ -169,20 +175,44 @@ final class MovingShop {
 
     /// Runs the world until the answer is there, and returns its id; nil for a refusal.
     private func post(_ path: String, _ form: String, key: String?) throws -> String? {
-        var answer: JSONText?
-        client.send("POST", path, form, key: key) { answer = $0 }
-        _ = try gateway.world.run(limit: gateway.elapsed + .seconds(180)) { answer != nil }
-        if answer == nil { gateway.fail("P3 \(path) has no answer") }
-        let id = answer?["id"]?.text
+        let answer = try office.ask(path, form, key: key)
+        let id = answer["id"]?.text
         gateway.world.note(
-            "the shop: \(path) \(form): \(id ?? answer?["error"]?["message"]?.text ?? "")")
+            "the shop: \(path) \(form): \(id ?? answer["error"]?["message"]?.text ?? "")")
         return id
     }
 
     /// A request through the gateway, whichever side bills.
     func act() {
         guard draw(0...3) > 0, let one = takeUnchanged() else { return credit(atStripe: false) }
-        let (path, kind) = ("/v1/subscriptions/\(one.id)", draw(0...2))
+        change(one, kind: draw(0...2))
+    }
+
+    /// Doubles one whose earlier periods are still to be billed. Those have to keep their amount.
+    func changeBehind() throws {
+        for one in sold where !one.isChanged {
+            let item = try client.get("/v1/subscriptions/\(one.id)")["items"]?["data"]?.elements
+                .first
+            guard item?["current_period_end"]?.integer ?? .max < stripe.seconds else { continue }
+            (one.isChanged, one.mustMove) = (true, false)
+            office.count("changed_behind")
+            change(one, kind: 1)
+        }
+    }
+
+    /// Returns the id of a subscription that Stripe has billed until now.
+    func cancelOneThatStays() -> String? {
+        guard let one = sold.first(where: { $0.mustStay && $0.canceledAt == nil }) else {
+            return nil
+        }
+        one.isChanged = false
+        actAtStripe(on: one.id, .cancel)
+        return one.id
+    }
+
+    private func change(_ one: Sold, kind: Int64) {
+        let (path, calendar) = ("/v1/subscriptions/\(one.id)", office.run.calendar)
+        let before = knownLead + gateway.world.skippedTime.wholeMilliseconds
         let form = kind == 0 ? "cancel_at_period_end=true" : kind == 1 ? doubling(one) : ""
         client.send(kind == 2 ? "DELETE" : "POST", path, form) { [self] answer in
             gateway.world.note("the shop: \(path) \(form): \(answer["error"]?["code"]?.text ?? "")")
@@ -190,36 +220,38 @@ final class MovingShop {
             let there = stripe.call("GET", "subscriptions/\(one.id)")
             let isDeleted = there["status"] == "canceled" && there["cancel_at"] == .null
             guard answer["error"] == nil || kind == 2 && isDeleted else {
-                return cases.append("shop_refused")
+                return office.count("shop_refused")
             }
-            cases.append(["shop_canceled_later", "shop_changed", "shop_canceled"][Int(kind)])
-            if kind == 1 { one.doubledAt = stripe.seconds } else { one.canceledAt = stripe.seconds }
+            office.count(["shop_canceled_later", "shop_changed", "shop_canceled"][Int(kind)])
+            one.jump = (calendar.lead + gateway.world.skippedTime.wholeMilliseconds - before) / 1000
+            let now = one.jump == 0 ? stripe.seconds : calendar.now.seconds
+            if kind == 1 { one.doubledAt = now } else { one.canceledAt = now }
         }
     }
 
     /// A change in the dashboard.
     ///
     /// - Parameter id: of a subscription; nil for any.
-    func actAtStripe(on id: String? = nil) {
+    func actAtStripe(on id: String? = nil, _ act: StaffAct? = nil) {
         guard id != nil || draw(0...3) > 0 else { return credit(atStripe: true) }
         guard let one = takeUnchanged({ id == nil || $0.id == id }) else { return }
         let path = "subscriptions/\(one.id)"
         let there = stripe.call("GET", path)
         guard there["status"] != "canceled" else { return one.isChanged = false }
-        switch draw(0...3) {
-        case 0:
-            cases.append("canceled_at_stripe")
+        switch act ?? client.pick(StaffAct.allCases) {
+        case .cancel:
+            office.count("canceled_at_stripe")
             stripe.call("DELETE", path)
             one.canceledAt = stripe.seconds
-        case 1 where there["cancel_at"] == .null:
-            cases.append("canceled_later_at_stripe")
+        case .cancelLater where there["cancel_at"] == .null:
+            office.count("canceled_later_at_stripe")
             stripe.call("POST", path, "cancel_at_period_end=true")
             one.canceledAt = stripe.seconds
-        case 2:
-            cases.append("billed_anew_at_stripe")
+        case .billAnew:
+            office.count("billed_anew_at_stripe")
             stripe.call("POST", path, "billing_cycle_anchor[type]=now")
         default:
-            cases.append("changed_at_stripe")
+            office.count("changed_at_stripe")
             stripe.call("POST", path, doubling(one))
             one.doubledAt = stripe.seconds
         }
@@ -239,7 +271,7 @@ final class MovingShop {
         for one in sold where one.canceledAt != nil && customers.contains(one.customer) {
             let path = "subscriptions/\(one.id)"
             guard stripe.call("GET", path)["metadata"]["sunny_move"] != .null else { continue }
-            cases.append("canceled_one_unmarked")
+            office.count("canceled_one_unmarked")
             make(path, "metadata[sunny_move]=")
         }
     }
@@ -251,13 +283,13 @@ final class MovingShop {
             return there["cancel_at_period_end"] == true && there["status"] != "canceled"
         }
         guard let one else { return }
-        cases.append("resumed_at_stripe")
+        office.count("resumed_at_stripe")
         stripe.call("POST", "subscriptions/\(one.id)", "cancel_at_period_end=false")
     }
 
     /// The staff removes a marker, cancels behind another, and writes some of its own.
     func editMarkers() {
-        let marker = "metadata[sunny_move]=\(gateway.merchant)"
+        let marker = "metadata[sunny_move]=\(office.scope.merchant)"
         let (undo, cancel) = ("cancel_at_period_end=false", "cancel_at_period_end=true")
         let edits: [(name: String, isMarked: Bool, forms: [String])] = [
             ("marker_removed", true, ["metadata="]), ("end_set_again", true, [undo, cancel]),
@@ -269,7 +301,7 @@ final class MovingShop {
                 return there["cancel_at_period_end"].flag == isMarked && there["ended_at"] == .null
             }
             guard let one else { continue }
-            cases.append(name)
+            office.count(name)
             for form in forms { stripe.call("POST", "subscriptions/\(one.id)", form) }
             if name != "marker_removed" { one.canceledAt = stripe.seconds }
         }
@@ -287,7 +319,7 @@ final class MovingShop {
             return credits[place].amount += amount
         }
         client.send("POST", "/v1/" + path, form) { [self] answer in
-            cases.append(answer["error"] == nil ? "shop_credited" : "shop_refused")
+            office.count(answer["error"] == nil ? "shop_credited" : "shop_refused")
             if answer["error"] == nil { credits[place].amount += amount }
         }
     }

@@ -1,0 +1,222 @@
+import Chaos
+import Clearing
+import Payments
+import Primitives
+import Processors
+
+/// Holds every period of a workload's subscriptions against the journals of the counterparts.
+struct BillingChecks {
+    private let books: BillingBooks
+    private let office: BillingOffice
+    /// Those of its invoices.
+    private var payments: [PaymentID: Payment] = [:]
+    /// The charges of each period, and of each invoice for no period.
+    private(set) var charges: [String: [JournaledPayment]] = [:]
+    private(set) var strays: [String] = []
+    /// Whether cards were stopped, so that invoices are tried late or never.
+    var hasStops = false
+
+    /// An invoice that is younger may still wait for its hour, or for a repeated attempt.
+    private static let recentMilliseconds = 2 * CivilDay.milliseconds
+
+    init(_ books: BillingBooks, _ money: Books, _ office: BillingOffice) {
+        (self.books, self.office) = (books, office)
+        let byID = Dictionary(books.invoices.map { ($0.id, $0) }) { $1 }
+        let paidBy = Dictionary(books.invoices.map { ($0.payment, $0) }) { $1 }
+        let customers = office.scope.customers.union(books.subscriptions.map(\.customer))
+        var own: [String: Invoice] = [:]
+        var owed: Set<String> = []
+        for payment in money.payments {
+            let invoice = paidBy[payment.id] ?? payment.terms.details.invoice.flatMap { byID[$0] }
+            if invoice != nil { payments[payment.id] = payment }
+            // The runner's own sales have no customer.
+            let isOwn =
+                payment.terms.details.customer.map(customers.contains)
+                ?? (payment.isAdopted && office.isUndisturbed)
+            for reference in payment.attempts.map(\.trace.reference) {
+                own[reference] = invoice
+                if isOwn { owed.insert(reference) }
+            }
+        }
+        for charge in money.journaled where charge.sum(.capture) + charge.sum(.credit) > 0 {
+            let reference = charge.attempt ?? ""
+            let first = office.witness.invoicesByAttempt[reference]
+            guard let invoice = own[reference] ?? first, customers.contains(invoice.customer) else {
+                if owed.contains(reference) { strays.append("P2 no invoice has \(charge.story)") }
+                continue
+            }
+            if let first, first.customer != invoice.customer {
+                strays.append("P2 \(invoice.id) has taken the charge of \(first.id)")
+            }
+            charges[invoice.subject, default: []].append(charge)
+        }
+    }
+
+    func isCharged(_ invoice: Invoice) -> Bool { charges[invoice.subject] != nil }
+
+    /// - Parameter settled: the books before the last cancellations, which end all collection.
+    func violations(settled: BillingBooks?) -> [String] {
+        let twice = charges.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
+        var found = twice.map { "P2 \($0.key) was charged as \($0.value.map(\.story))" } + strays
+        found += books.invoices.compactMap(moneyFault) + numberFaults
+        for case let state? in [settled, books] {
+            let invoices = Dictionary(grouping: state.invoices, by: \.subscription)
+            for one in state.subscriptions {
+                let own = invoices[one.id] ?? []
+                let faults =
+                    [periodFault(of: one, own, at: state.time)]
+                    + own.map { collectionFault(of: $0, one, at: state.time) }
+                for case let fault? in faults where !found.contains(fault) { found.append(fault) }
+            }
+        }
+        return found
+    }
+
+    /// The rare things that have happened.
+    var cases: [String] {
+        let adopted = payments.values.filter { $0.isAdopted && $0.terms.details.invoice != nil }
+        let failed = books.subscriptions.filter {
+            $0.cancellationDetails.reason == "payment_failed"
+        }
+        let interrupted = payments.values.filter {
+            $0.statusName == .succeeded && $0.attempts.count > 1
+        }
+        let missed = books.invoices.filter { office.witness.missed.contains($0.id) }
+        let behind = Dictionary(grouping: missed, by: \.subscription).filter { $0.value.count > 1 }
+        return behind.map { _ in "canceled_behind" }
+            + books.invoices.compactMap { $0.billedPeriod == nil ? nil : "period" }
+            + adopted.map { _ in "charge_adopted" } + failed.map { _ in "canceled_for_debt" }
+            + interrupted.map { _ in "attempt_repeated" }
+    }
+
+    /// Each period that began before the subscription's end has one invoice, which was finalized
+    /// after the first attempt of the last one.
+    private func periodFault(
+        of subscription: Subscription, _ invoices: [Invoice], at now: Timestamp
+    ) -> String? {
+        let billed =
+            invoices
+            .compactMap { invoice in invoice.billedPeriod.map { (invoice: invoice, period: $0) } }
+            .sorted { $0.period.start < $1.period.start }
+        var (end, last) = (subscription.startDate, Invoice?.none)
+        for (invoice, period) in billed {
+            guard period.start.seconds == end.seconds else {
+                let fault = period.start < end ? "twice" : "never"
+                return "P2 \(subscription.id) was billed \(fault) from \(min(period.start, end))"
+            }
+            if period.end > period.start.advanced(byMilliseconds: subscription.longestPeriod) {
+                return "P2 \(invoice.id) bills several periods at the price of one"
+            }
+            if let last, !follows(invoice, last) {
+                return "P2 \(invoice.id) has overtaken \(last.id)"
+            }
+            if let ended = subscription.status.ended, period.start > ended {
+                return "P2 \(invoice.id) bills a period after the end of \(subscription.id)"
+            }
+            (end, last) = (period.end, invoice)
+        }
+        // One whose first invoice was never paid has no further period.
+        if case .incompleteExpired = subscription.status { return nil }
+        if let ended = subscription.status.ended {
+            return end.seconds >= ended.seconds
+                ? nil : "P2 \(subscription.id) ended at \(ended), and is billed only until \(end)"
+        }
+        return end.advanced(byMilliseconds: Self.recentMilliseconds) > now
+            ? nil : "P3 \(subscription.id) is billed only until \(end)"
+    }
+
+    private func follows(_ invoice: Invoice, _ last: Invoice) -> Bool {
+        guard let number = invoice.finalization?.number else { return true }
+        guard let earlier = last.finalization?.number else { return last.collection == .none }
+        guard earlier.sequence < number.sequence else { return false }
+        let (own, other) = (payment(of: invoice), payment(of: last))
+        // The merchant releases a held invoice at any time.
+        guard let own, let other, !own.isAdopted, !other.isAdopted,
+            !office.released.contains(last.id),
+            !hasStops, let first = other.attempts.first
+        else { return true }
+        return first.created <= own.created
+    }
+
+    /// An invoice is paid if, and only if, it was charged.
+    private func moneyFault(of invoice: Invoice) -> String? {
+        if case .paid(_, let isOutOfBand) = invoice.status {
+            let needsCharge = isOutOfBand || invoice.amountDue > 0
+            guard isCharged(invoice) == needsCharge else {
+                return
+                    "P2 \(invoice.id) is paid, and has \(charges[invoice.subject]?.map(\.story) ?? [])"
+            }
+            // Only a failed capture lets a customer owe a charge again.
+            if let receipt = invoice.receipts.first(where: { $0.payment == invoice.payment }),
+                receipt.amount != invoice.amountPaid,
+                charges[invoice.subject]?.first?.count(.captureFailed) ?? 0 == 0
+            {
+                return "P2 \(invoice.id) was charged, and is owed again"
+            }
+        } else if isCharged(invoice) {
+            return "P1 \(invoice.id) was charged, and is \(invoice.status)"
+        }
+        return nil
+    }
+
+    /// A good card always pays, also for the periods that a cancellation has found overdue.
+    private func collectionFault(
+        of invoice: Invoice, _ subscription: Subscription, at now: Timestamp
+    )
+        -> String?
+    {
+        guard invoice.reason == .cycle, !hasStops, !office.debtors.contains(invoice.customer),
+            let period = invoice.billedPeriod
+        else { return nil }
+        let ends = payment(of: invoice)?.attempts.map { $0.failure?.reason.declineCode ?? "-" }
+        let isOwed = subscription.status.ended == nil || office.witness.missed.contains(invoice.id)
+        let isOld = period.start.advanced(byMilliseconds: Self.recentMilliseconds) < now
+        let isLate = invoice.paidAt == nil && isOld && isOwed
+        guard invoice.attemptCount > 1 || isLate, !wasDeclined(invoice.customer) else { return nil }
+        return isLate
+            ? "P3 \(invoice.id) is \(invoice.status), \(invoice.collection): \(ends ?? [])"
+            : "P3 a fault of the gateway counts for \(invoice.id): \(ends ?? [])"
+    }
+
+    /// Whether a step that declines good cards has met this customer.
+    func wasDeclined(_ customer: CustomerID) -> Bool {
+        office.run.scenario.has(.acquirerDeclining)
+            && books.invoices.filter { $0.customer == customer }.compactMap(payment)
+                .flatMap(\.attempts).contains(where: \.wasDeclined)
+    }
+
+    private var numberFaults: [String] {
+        let wrong = zip(books.numbers.sorted(), UInt64(1)...).first { $0 != $1 }
+        return wrong.map { ["P2 invoice number \($0) stands in the place of \($1)"] } ?? []
+    }
+
+    private func payment(of invoice: Invoice) -> Payment? {
+        invoice.payment.flatMap { payments[$0] }
+    }
+}
+
+extension Attempt {
+    var wasDeclined: Bool { if case .declined = state { true } else { false } }
+}
+
+extension Invoice {
+    /// Nil for an invoice of prorations alone.
+    var billedPeriod: Period? {
+        lines.first { !$0.billed.isProration }?.billed.period
+    }
+
+    /// The same in a copy and its original, whatever ids they give.
+    fileprivate var subject: String {
+        guard let period = billedPeriod, let subscription else { return "\(id)" }
+        return "the period of \(subscription) from \(period.start)"
+    }
+}
+
+extension Subscription {
+    /// In milliseconds. The shop's trials are shorter than their prices' periods.
+    fileprivate var longestPeriod: Int64 {
+        let terms = items.first?.price.recurring
+        let days = terms?.interval == .day ? 1 : terms?.interval == .week ? 7 : 31
+        return Int64(days * (terms?.count ?? 1)) * CivilDay.milliseconds
+    }
+}

@@ -1,0 +1,164 @@
+import Chaos
+import Gateway
+import Payments
+import Primitives
+
+/// The routine of every workload with subscriptions: it waits for renewals, releases the invoices
+/// that a restore holds, and cancels all at the end so that the books can close.
+final class BillingOffice {
+    unowned let run: SimulationRun
+    let client: ShopClient
+    let witness: InvoiceWitness
+    /// Whether the plan has no other load and no step.
+    let isUndisturbed: Bool
+    var scope: BillingBooks.Scope
+    /// The customers whose cards are declined.
+    var debtors: Set<CustomerID> = []
+    /// Names further work that a rest waits for.
+    var obstacle: (BillingBooks) -> String? = { _ in nil }
+    private(set) var released: Set<InvoiceID> = []
+    private(set) var counts: [String: Int] = [:]
+    /// The restores whose windows of doubt have closed.
+    var settledCount = 0
+
+    /// An invoice waits for a restore's records for two weeks, and is then held.
+    private static let doubtDayCountMax = 20
+
+    init(_ plan: WorkloadPlan, _ run: SimulationRun) {
+        (self.run, client, witness) = (run, run.client(for: plan), InvoiceWitness(run))
+        scope = BillingBooks.Scope(merchant: run.merchant(of: plan).id)
+        isUndisturbed = run.isAlone(plan) && run.scenario.steps.isEmpty
+        // A subscription may have ended before its cancellation.
+        client.refusals.append(404)
+        if plan.isAimed { run.keepBackups() }
+    }
+
+    var isInDoubt: Bool { run.operations.restoreCount > settledCount }
+
+    func count(_ name: String) { counts[name, default: 0] += 1 }
+
+    func add(customer: String, isDebtor: Bool = false) {
+        guard let id = CustomerID(customer) else { return }
+        scope.customers.insert(id)
+        if isDebtor { debtors.insert(id) }
+    }
+
+    func awaitAnswers() throws {
+        let isDone = try run.gateway.run(forCalm: .seconds(180)) { client.openCount == 0 }
+        guard !isDone else { return }
+        throw WorldFailure.violated(
+            "P7 a request of \(client.name) hangs", elapsed: run.world.elapsed)
+    }
+
+    func ask(_ path: String, _ form: String, key: String? = nil) throws -> JSONText {
+        var answer = JSONText.null
+        client.send("POST", path, form, key: key) { answer = $0 }
+        try awaitAnswers()
+        return answer
+    }
+
+    func readAll(with kinds: [RecordKind] = []) throws -> BillingBooks {
+        var whole = scope
+        (whole.isWhole, whole.kinds) = (true, scope.kinds + kinds)
+        return try BillingBooks.read(whole, run)
+    }
+
+    // MARK: Days
+
+    @discardableResult
+    func pass(days: Int64) throws -> BillingBooks {
+        try run.calendar.pass(days: days)
+        return try rest()
+    }
+
+    /// Waits until nothing is due or under way, or in a window of doubt until nothing changes.
+    @discardableResult
+    func rest() throws -> BillingBooks {
+        var (last, open) = (BillingBooks?.none, String?.none)
+        try run.desk.wait("billing", why: { open ?? "changes" }) {
+            try awaitAnswers()
+            let books = try BillingBooks.read(scope, run)
+            defer { last = books }
+            open = books.unfinished(isInDoubt: isInDoubt) ?? obstacle(books)
+            guard open == nil, !isUndisturbed || run.counterparts.isQuiet else { return false }
+            return books.unfinished(isInDoubt: false) == nil || last?.invoices == books.invoices
+        }
+        return try last ?? BillingBooks.read(scope, run)
+    }
+
+    /// Lets days pass while an invoice with a good card awaits another attempt.
+    func collect(forDays count: Int) throws -> BillingBooks {
+        var books = try rest()
+        for _ in 0..<count
+        where books.invoices.contains(where: {
+            $0.status == .open && !debtors.contains($0.customer)
+        }
+        ) {
+            books = try pass(days: 1)
+        }
+        return books
+    }
+
+    /// Lets days pass until no invoice waits for a restore's records, or for the merchant.
+    func closeWindow() throws {
+        var dayCount = 0
+        while isInDoubt {
+            try run.awaitCalm()
+            let restoreCount = run.operations.restoreCount
+            try rest()
+            let isOpen = try !run.operations.doubts().isEmpty
+            // A hold at Adyen, and a debit at a bank, may show only after a week or two.
+            try BookClosing(run).passDay(isOpen && (2...3).contains(dayCount) ? 5 : 1)
+            try rest()
+            let money = try Books.read(run)
+            _ = try run.operations.attend(money)
+            let books = try readAll()
+            let held = books.invoices.filter { $0.collection == .held }
+            let checks = BillingChecks(books, money, self)
+            for invoice in held { release(invoice, isCharged: checks.isCharged(invoice)) }
+            dayCount += 1
+            let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
+            if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
+        }
+    }
+
+    private func release(_ invoice: Invoice, isCharged: Bool) {
+        count(isCharged ? "held_and_charged" : "held_and_not_charged")
+        released.insert(invoice.id)
+        let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
+        let form = isCharged ? "paid_out_of_band=true" : ""
+        client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
+    }
+
+    // MARK: The end
+
+    /// The whole books at rest, once the attempts that faults have put off are made.
+    func settle() throws -> BillingBooks {
+        try closeWindow()
+        // The gateway repeats an attempt within minutes, and after a lasting fault within days.
+        _ = try collect(forDays: isUndisturbed ? 1 : 7)
+        return try readAtRest()
+    }
+
+    /// Another workload may let days pass at any moment.
+    func readAtRest(with kinds: [RecordKind] = []) throws -> BillingBooks {
+        var books = try readAll(with: kinds)
+        var open: String? { books.unfinished(isInDoubt: false) }
+        try run.desk.wait("the last renewals", why: { open ?? "" }) {
+            guard open != nil else { return true }
+            try rest()
+            books = try readAll(with: kinds)
+            return open == nil
+        }
+        return books
+    }
+
+    func cancelAll(in books: BillingBooks) throws {
+        let running = books.subscriptions.filter { $0.status.ended == nil && $0.custody == .own }
+        for part in running.chunks(of: 16) {
+            for one in part { client.send("DELETE", "/v1/subscriptions/\(one.id)", "") }
+            try awaitAnswers()
+        }
+        try rest()
+    }
+}

@@ -1,0 +1,111 @@
+import Chaos
+import Links
+import Payments
+import Primitives
+import ProcessorHost
+
+/// A shop's subscriptions, for ten days in each step. Two are canceled while periods are overdue.
+///
+/// When aimed, each step has a `RenewalFault`. Once each the shard splits, the cluster is down for
+/// three days, and a restore loses renewals.
+final class BillingWorkload: Workload {
+    private unowned let run: SimulationRun
+    private let plan: WorkloadPlan
+    private let office: BillingOffice
+    private let shop: BillingShop
+    /// Before the shop has canceled everything.
+    private var settled: BillingBooks?
+
+    init(_ plan: WorkloadPlan, _ run: SimulationRun) {
+        (self.plan, self.run, office) = (plan, run, BillingOffice(plan, run))
+        shop = BillingShop(office)
+    }
+
+    var counts: [String: Int] { office.counts }
+    private var losesChanges: Bool { plan.options.flag("loses_changes") }
+
+    func open() throws { try shop.open() }
+
+    func play() throws {
+        try cancelBehind()
+        let late = (max(3, plan.size / 2)..<max(3, plan.size)).filter { _ in plan.isAimed }
+        let restoreStep = office.client.pick(late)
+        for step in 0..<plan.size {
+            if step + 1 == restoreStep { try shop.addDebtor() }
+            if plan.isAimed, step == 2 { try stayDown() }
+            if step == restoreStep {
+                try restore()
+            } else {
+                // Spreads the days over the load, so that they meet the plan's steps.
+                let share = run.scenario.load.duration / plan.size * (office.isUndisturbed ? 0 : 1)
+                try run.world.run(for: share * (office.client.pick([0.1, 0.3, 0.5, 0.7]) ?? 0))
+                shop.act()
+                if plan.isAimed, step == 1 {
+                    run.operations.orders.split(at: office.scope.merchant.stem.slot)
+                }
+                let fault = plan.isAimed ? RenewalFault.allCases[step % 3] : nil
+                try RenewalFault.live(under: fault, at: office)
+            }
+            try office.closeWindow()
+        }
+    }
+
+    func finish() throws {
+        let books = try office.settle()
+        settled = books
+        try office.cancelAll(in: books)
+    }
+
+    func violations(in books: Books) throws -> [String] {
+        let checks = BillingChecks(try office.readAll(), books, office)
+        let host = plan.options.flag("journal") ? "journal" : "files"
+        let link = run.counterparts.processor(ofLink: 0)?.link.name ?? host
+        for name in checks.cases + ["link_\(link)"] { office.count(name) }
+        // Another workload's lost sales, or its days, may rightly hold an invoice.
+        let isProven = !run.counterparts.hasHost || host == "journal" && !losesChanges
+        let needless = office.released.filter { _ in isProven && office.isUndisturbed }
+        return checks.violations(settled: settled) + needless.map { "P3 \($0) was held" }.sorted()
+    }
+
+    /// The cancellations race the renewals. A dark link makes sure that they win.
+    private func cancelBehind() throws {
+        if plan.isAimed { run.injector.setDark(true) }
+        try run.calendar.pass(days: 4)
+        shop.cancelQuitters()
+        try office.awaitAnswers()
+        if plan.isAimed { run.injector.setDark(false) }
+        try office.rest()
+    }
+
+    private func stayDown() throws {
+        office.count("three_days_down")
+        run.calendar.skip(.seconds(3 * 86_400))
+        try office.rest()
+    }
+
+    /// The archive has the days, and lacks the work that they bring: that waits for a dark link.
+    private func restore() throws {
+        _ = try run.operations.backUp()
+        run.injector.setDark(true)
+        try run.world.run(for: .seconds(1))
+        try run.calendar.pass(days: 10)
+        try run.world.run(for: .seconds(2) + Operations.archiving)
+        var order = RestoreOrder()
+        order.hasJournal = plan.options.flag("journal")
+        order.whileArchiveIsDown = { [self] in
+            if losesChanges { try shop.changeUnseen() }
+            run.injector.setDark(false)
+            try shop.payInterrupted(in: office.rest())
+            if losesChanges { try shop.payDebts(in: office.rest()) }
+            try office.rest()
+        }
+        // Without Stripe's list at the opening, the open copy adopts its charges.
+        let stripe = losesChanges ? run.counterparts.processor(.stripe)?.link.name : nil
+        if let stripe {
+            order.beforeAdoption = { [run] in run.injector.setDark(true, link: stripe) }
+        }
+        try run.operations.restore(order)
+        if let stripe { run.injector.setDark(false, link: stripe) }
+        try run.world.run(for: .seconds(2))
+    }
+}

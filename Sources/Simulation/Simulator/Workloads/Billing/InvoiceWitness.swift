@@ -1,0 +1,59 @@
+import Environment
+import Gateway
+import Node
+import Payments
+import Primitives
+
+/// Follows the commits of all leaders, and so knows the invoices of the charges that a restore
+/// loses at any moment.
+// Proof: a world and all its loops run on one thread.
+final class InvoiceWitness: @unchecked Sendable {
+    /// The renewals that a merchant's cancellation has made, and left to be collected.
+    private(set) var missed: Set<InvoiceID> = []
+    private var invoices: [PaymentID: Invoice] = [:]
+    /// By the references of the attempts that were sent for them.
+    private(set) var invoicesByAttempt: [String: Invoice] = [:]
+
+    init(_ run: SimulationRun) {
+        run.adjust { [self] configuration in
+            configuration.furtherServices = { [earlier = configuration.furtherServices] in
+                earlier($0) + [Listener(self, $0.loop)]
+            }
+        }
+    }
+
+    fileprivate func follow(_ events: [ShardEvent]) {
+        var ends: [SubscriptionID?: Timestamp] = [:]
+        for case .recordChanged(.subscription(let one), _) in events
+        where one.cancellationDetails.reason == "cancellation_requested" && one.cancellation == nil
+        {
+            ends[one.id] = one.status.ended
+        }
+        for case .recordChanged(.invoice(let one), _) in events {
+            if let payment = one.payment { invoices[payment] = one }
+            if let end = ends[one.subscription], one.status == .draft, one.reason == .cycle,
+                one.period.end.advanced(byMilliseconds: 3_600_000) <= end
+            {
+                missed.insert(one.id)
+            }
+        }
+        for case .payment(let scope, _, let steps) in events {
+            for case .attemptStarted(let attempt) in steps
+            where invoicesByAttempt[attempt.trace.reference] == nil {
+                invoicesByAttempt[attempt.trace.reference] = invoices[scope.payment]
+            }
+        }
+    }
+}
+
+private actor Listener: ShardService {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    private let witness: InvoiceWitness
+
+    init(_ witness: InvoiceWitness, _ loop: any NodeLoop) {
+        (self.witness, self.loop) = (witness, loop)
+    }
+
+    nonisolated func committed(_ events: [ShardEvent]) { witness.follow(events) }
+}
