@@ -53,7 +53,7 @@ struct SearchTests {
 
     @Test("shrinks a plan to the parts that its failure needs, by way of valid files")
     func shrinking() throws {
-        let small = try PlanShrinker.shrink(read(crowded)) { plan in
+        let small = try PlanShrinker.shrink(read(crowded)) { plan throws in
             #expect(try read(ScenarioWriter.text(plan)) == plan)
             return plan.has(.keyRotation) && plan.has(.acquirerDeclining)
                 && plan.cluster.bounds.number("entry") == 600

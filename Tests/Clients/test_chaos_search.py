@@ -36,7 +36,7 @@ def test_a_failure_shrinks_to_a_file_that_fails_alike(tmp_path: Path) -> None:
     path, small = tmp_path / "mine.yaml", tmp_path / "small.yaml"
     path.write_text(
         SMALL + "load: {rate: 0/s, duration: 5s, webhooks: false,\n"
-        "  workloads: [{kind: contention, fresh_keys: true}]}\n"
+        "  workloads: [{kind: contention, size: 3, flaw: fresh-keys}]}\n"
         "steps: [{fault: backup, at: 1s}, {fault: acquirer-twice, at: 2s, for: 1s}]\n"
     )
     done = run("chaos", "shrink", path, "--to", small, timeout=600)

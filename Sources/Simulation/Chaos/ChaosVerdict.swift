@@ -166,7 +166,7 @@ public struct ChaosVerdict: Codable, Sendable {
         self.replay = replay
         (counts, idleWorkloads) = (seen.counts, seen.idleWorkloads)
         let promises = Self.promises(seen.violations, unchecked: seen.unchecked)
-        let figures = Self.figures(scenario, on: backend, seen)
+        let figures = Self.figures(scenario, seen)
         let steps = scenario.steps.enumerated().map { number, step in
             Step(step, seen.steps[number], seen.traffic)
         }
@@ -202,7 +202,7 @@ public struct ChaosVerdict: Codable, Sendable {
     // MARK: Figures
 
     private static func figures(
-        _ scenario: ChaosScenario, on backend: ChaosBackend, _ seen: ChaosObservation
+        _ scenario: ChaosScenario, _ seen: ChaosObservation
     ) -> [Figure] {
         let phases = Phases(scenario, seen)
         var figures = scenario.hypothesis.map { expectation in
@@ -241,7 +241,7 @@ public struct ChaosVerdict: Codable, Sendable {
                     what: "the case \(name) occurs", value: "seen \(count) times", isKept: count > 0
                 ))
         }
-        if let (took, leftovers) = seen.removal, backend != .deployed {
+        if let (took, leftovers) = seen.removal {
             figures.append(
                 Figure(
                     what: "the abort removes every fault within 1 s",
