@@ -9,6 +9,9 @@ extension WorkloadSpec {
                     "pix", "ideal", "sepa_debit", "alipay", "wechat_pay", "upi", "mobile_money",
                 ]),
                 "the only method of the orders"),
+            PlanOption(
+                "payers", .choice(["once", "twice", "reclaim"]),
+                "all pay at once: once, twice, or to claim the debit back"),
         ],
         refusal: { workload, plan in
             plan.cluster.links.contains { $0.kind != .iso8583 && $0.servesTests(of: workload) }

@@ -39,7 +39,10 @@ final class DeviceWorkload: Workload {
     private var queuedCount: Int { devices.reduce(0) { $0 + $1.queuedCount } }
 
     var counts: [String: Int] {
-        ["sale": soldCount, "charged_sale": devices.reduce(0) { $0 + $1.chargedCount }]
+        [
+            "sale": soldCount, "charged_sale": devices.reduce(0) { $0 + $1.chargedCount },
+            "full_batch_twice": devices.reduce(0) { $0 + $1.fullTwiceCount },
+        ].filter { $0.value > 0 }
     }
 
     func open() throws {

@@ -46,6 +46,8 @@ final class SimulatedDevice {
     var isOffline = false
     /// Whether each batch goes to two nodes at once.
     var isTwice = false
+    /// The number of largest batches that went so.
+    private(set) var fullTwiceCount = 0
     /// True after `close`, once all sales were compared with their payments.
     private(set) var isDone = false
     private(set) var violations: [String] = []
@@ -64,7 +66,8 @@ final class SimulatedDevice {
             + awaited.map(\.text)
     }
 
-    private static let batchSize = 20
+    /// The most that the gateway takes.
+    private static let batchSize = 50
     private static let pause = Duration.milliseconds(700)
 
     init(_ front: any GatewayFront, name: String, seed: UInt64, secretKey: String? = nil) {
@@ -141,6 +144,7 @@ final class SimulatedDevice {
         func next() { front.schedule(after: Self.pause) { self.drain(to: path) } }
         guard !batch.isEmpty, !isOffline || isClosed else { return next() }
         let message = upload(batch, to: path)
+        if isTwice, batch.count == Self.batchSize { fullTwiceCount += 1 }
         if isTwice { ask(message) { self.note($0) } }
         ask(message) { answer in
             self.note(answer)

@@ -122,7 +122,7 @@ final class MethodWorkload: Workload {
 
     func attend(_ books: Books) throws -> [String] {
         let checks = MethodChecks(books, shop)
-        for one in checks.compared { retrySurpluses(of: one) }
+        for one in checks.compared { try retrySurpluses(of: one) }
         if try awaitPayers() || payers.isAnyWaiting { return ["a payer is late"] }
         let open = checks.violations
         guard open.isEmpty else { return open }
@@ -153,15 +153,23 @@ final class MethodWorkload: Workload {
             && books.bank.contains { $0.currency == "eur" }
     }
 
-    private func retrySurpluses(of one: PaymentComparison) {
-        // The gateway takes an unconfirmed one only once that has its break.
-        let mayBeLost = !one.breaks.isEmpty && one.processors.contains { $0.kind == .adyen }
+    private func retrySurpluses(of one: PaymentComparison) throws {
+        // The gateway takes an unconfirmed one only once that has its break, days later.
+        let isEarly = run.calendar.today == CivilDay(one.payment.created)
+        let mayBeLost =
+            one.processors.contains { $0.kind == .adyen && $0.hasLostNotices }
+            && (isEarly || !one.breaks.isEmpty)
         for surplus in one.payment.surpluses
         where surplus.isRefused || mayBeLost && surplus.state == .accepted {
-            if !surplus.isRefused { cases.append("surplus_unconfirmed") }
-            run.desk.begin { [id = one.payment.id] in
-                _ = try await MoneyOperations($0).decideSurplus(
+            let answers = try run.desk.operate { [id = one.payment.id] in
+                let isTaken = try await MoneyOperations($0).decideSurplus(
                     surplus.number, of: id, isRepaid: false, note: "it works again")
+                return isTaken == true ? [.corrected(1)] : []
+            }
+            guard !surplus.isRefused else { continue }
+            cases.append(answers.isEmpty ? "surplus_left_to_wait" : "surplus_unconfirmed")
+            if isEarly, !answers.isEmpty {
+                run.world.fail("P2 a surplus that may be on its way is sent again; \(one.story)")
             }
         }
     }

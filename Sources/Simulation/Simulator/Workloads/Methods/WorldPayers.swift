@@ -11,6 +11,8 @@ final class WorldPayers {
     private var gateway: GatewayWorld { run.gateway }
     private let processors: [WorldProcessor]
     private let shop: MethodShop
+    /// The way in which all of them act; nil for chance.
+    private let habit: String?
     private var random: SeededRandom
     private var seen: Set<String> = []
     /// The pages of the payers who wait until their time is over.
@@ -26,6 +28,7 @@ final class WorldPayers {
     ) {
         (self.run, self.processors, self.shop) = (run, processors, shop)
         random = run.random(for: plan, "payers")
+        habit = plan.options["payers"]
     }
 
     var isAnyWaiting: Bool { openCount > 0 || !late.isEmpty }
@@ -65,6 +68,11 @@ final class WorldPayers {
     /// A page refuses an act that its rail does not have; that payer never pays.
     private func answer(_ request: ProcessorLine, at processor: WorldProcessor) {
         let page = page(of: request, at: processor)
+        if let habit {
+            play(habit == "twice" ? .payTwice : .pay, page, within: 0)
+            if habit == "reclaim" { play(.decline, page, within: 300) }
+            return
+        }
         switch Int.random(in: 0..<12, using: &random) {
         case 0: break
         case 1: play(.decline, page)

@@ -238,11 +238,14 @@ final class RecordRaces {
     }
 
     private func limit() throws {
-        let limit = try WebhookEndpoint.countMax - shop.client.list(Self.endpoints).count
+        let limit = WebhookEndpoint.countMax
         let form = "url=\(Self.hooks)&enabled_events[]=payout.paid"
         let endpoint = Command(name: "endpoint", path: Self.endpoints, form: form)
         let made = try shop.race(Array(repeating: endpoint, count: limit + 2))["endpoint"] ?? []
-        shop.expect(made.count == limit, "\(made.count) endpoints are made, with room for \(limit)")
+        let listed = try shop.client.list(Self.endpoints).map { $0["id"]?.text }
+        shop.expect(
+            listed.count == limit && made.allSatisfy(listed.contains),
+            "the limit of endpoints is missed: \(made.count) made, \(listed.count) listed")
         guard !isAlone else { return }
         try shop.race(
             made.map { Command(name: "delete", path: "\(Self.endpoints)/\($0)", method: "DELETE") })
@@ -317,8 +320,10 @@ final class RecordRaces {
 
     func checkFirstPurchases(in books: Books) {
         for buyer in firstBuyers {
-            let count = books.compared.filter { $0.payment.customer == CustomerID(buyer) }
-                .flatMap(\.theirs).count { $0.captured - $0.refunded == Self.planPrice / 2 }
+            let count = books.compared.filter {
+                $0.payment.terms.details.customer == CustomerID(buyer)
+            }
+            .flatMap(\.theirs).count { $0.captured - $0.refunded == Self.planPrice / 2 }
             shop.expect(count <= 1, "a code for first purchases has paid \(count) times")
             if count > 0 { shop.counts["first_purchase", default: 0] += 1 }
         }

@@ -217,6 +217,9 @@ final class SavedCardWorkload: Workload {
     }
 
     func violations(in books: Books) -> [String] {
+        for refund in books.payments.filter(\.isLive).flatMap(\.refunds) {
+            if case .failed = refund.state { book.count("live_refund_failed") }
+        }
         let paid = Set(books.payments.filter { $0.amountCaptured > 0 }.map { "\($0.id)"[...] })
         let sold = book.orders.filter { $0.amount > 0 && $0.status == "succeeded" && !$0.isLost }
             .compactMap { $0.path?.split(separator: "/").last }
