@@ -164,7 +164,7 @@ final class MethodWorkload: Workload {
             let answers = try run.desk.operate { [id = one.payment.id] in
                 let isTaken = try await MoneyOperations($0).decideSurplus(
                     surplus.number, of: id, isRepaid: false, note: "it works again")
-                return isTaken == true ? [.corrected(1)] : []
+                return isTaken == true ? [.corrected(eventCount: 1)] : []
             }
             guard !surplus.isRefused else { continue }
             cases.append(answers.isEmpty ? "surplus_left_to_wait" : "surplus_unconfirmed")
