@@ -30,7 +30,8 @@ final class EventChecks {
 
     init(_ run: SimulationRun) {
         self.run = run
-        let roundCount = run.scenario.cluster.links.contains(where: \.takesTestCards) ? 3 : 0
+        let takesCards = run.scenario.cluster.links.contains(where: \.takesTestCards)
+        let roundCount = !takesCards ? 0 : run.scenario.load.duration < .seconds(60) ? 3 : 6
         let seed = derivedSeed(run.world.seed, "shop")
         shop =
             run.scenario.load.hasWebhooks
@@ -100,7 +101,7 @@ final class EventChecks {
         var found: [String] = []
         for (place, merchant) in run.gateway.merchants.enumerated() {
             let payments = books.payments.filter {
-                $0.id.stem.slot == merchant.id.stem.slot && !$0.terms.isLive
+                $0.id.stem.slot == merchant.id.stem.slot && !$0.isLive
                     && !early.contains($0.id)
             }
             found += EventBook.faults(of: listed[place], payments.filter { $0.created >= horizon })

@@ -3,11 +3,11 @@ import MerchantAPI
 import Primitives
 
 /// A fault between a client and the nodes, so that a test sees how it is detected.
-public enum PlantedFlaw: Hashable, Sendable {
+public enum PlantedFlaw: String, Sendable {
     /// Looks are answered out of a cache that is half a minute old.
-    case staleLooks
+    case staleLooks = "stale-looks"
     /// Each try of a request has a key of its own.
-    case freshKeys
+    case freshKeys = "fresh-keys"
 }
 
 /// Sends one request at a time, to any node, and again until it has a definite answer, as the

@@ -2,6 +2,7 @@ import BackOffice
 import Bank
 import Chaos
 import Clearing
+import Connectors
 import Links
 import Node
 import Payments

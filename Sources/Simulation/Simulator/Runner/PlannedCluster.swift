@@ -29,6 +29,7 @@ enum PlannedCluster {
             gateway.holdSeconds = UInt32(clamping: max(1, time.wholeMilliseconds / 1000))
         }
         for node in gateway.nodes {
+            node.onDefect = { [unowned world] in world.fail($0) }
             node.versions = SupportedVersions(oldest: .first, newest: scenario.firstVersion)
         }
         gateway.routing = routing(of: cluster)

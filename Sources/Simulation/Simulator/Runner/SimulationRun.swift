@@ -1,5 +1,6 @@
 import Chaos
 import Node
+import Payments
 import Primitives
 import Topology
 
@@ -17,7 +18,7 @@ final class SimulationRun {
     private(set) lazy var chaos = ChaosRun(
         scenario, gateway, injector, otherKeys: gateway.otherMerchants.map(\.secretKey))
     private(set) lazy var events = EventChecks(self)
-    private(set) var namedWorkloads: [(name: String, workload: any Workload)] = []
+    var namedWorkloads: [(name: String, workload: any Workload)] = []
     /// Set before the start: the milliseconds after which each late joiner starts.
     var joins: ClosedRange<Int64>
     private(set) var counts: [String: Int] = [:]
