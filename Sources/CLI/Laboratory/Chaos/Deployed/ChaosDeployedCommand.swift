@@ -4,6 +4,7 @@ import CommandKit
 import ConfigText
 import Foundation
 import Glibc
+import Simulator
 import Synchronization
 
 struct ChaosDeployedCommand: ParsableCommand {
@@ -71,8 +72,11 @@ struct ChaosDeployedCommand: ParsableCommand {
     private var address: String { api ?? environmentValue("SUNNY_API") ?? "" }
 
     private var numbers: [(link: String, number: String)] {
-        merchantNumber.map { $0.split(separator: "=") }.filter { $0.count == 2 }
-            .map { (String($0[0]), String($0[1])) }
+        merchantNumber.compactMap { text in
+            let parts: [Substring] = text.split(separator: "=")
+            guard parts.count == 2 else { return nil }
+            return (link: String(parts[0]), number: String(parts[1]))
+        }
     }
 
     func validate() throws {

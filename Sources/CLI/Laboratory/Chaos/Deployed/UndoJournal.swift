@@ -72,9 +72,11 @@ final class UndoJournal: Sendable {
 
     /// The processes of this user that play on a deployed cluster now.
     static var harnesses: [pid_t] {
-        paths.filter { (try? FileLock($0 + "/lock")) == nil }
-            .compactMap { pid_t(String(decoding: Files.read($0 + "/pid") ?? [], as: UTF8.self)) }
-            .filter { $0 > 1 }
+        paths.filter { path in
+            do { return try FileLock(path + "/lock") == nil } catch { return false }
+        }
+        .compactMap { pid_t(String(decoding: Files.read($0 + "/pid") ?? [], as: UTF8.self)) }
+        .filter { $0 > 1 }
     }
 
     private var files: [String] {

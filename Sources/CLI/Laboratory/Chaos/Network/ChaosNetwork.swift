@@ -29,7 +29,7 @@ extension ChaosMachine {
     var host: String {
         switch self {
         case .node(let number): "127.0.1.\(number + 1)"
-        case .acquirer: "127.0.1.100"
+        case .acquirer, .counterpart: "127.0.1.100"
         }
     }
 }

@@ -166,7 +166,8 @@ final class ProcessCluster: Sendable {
             switch machine {
             case .node(let number):
                 _ = try? launcher.startNode(number, of: &settings, onSpawn: note)
-            case .acquirer: try? note(launcher.startAcquirer(&settings.acquirers[0]).pid)
+            case .acquirer, .counterpart:
+                try? note(launcher.startAcquirer(&settings.acquirers[0]).pid)
             }
         }
         if let rigging { rigging.network.on(machine, launch) } else { launch() }

@@ -129,7 +129,7 @@ final class ProcessInjector: FaultInjector {
             }
             return disturbance.probe { isDone }
         // `ChaosScenario.obstacle` refuses them.
-        case .edges, .devices: return { nil }
+        case .edges, .devices, .backOffice: return { nil }
         }
     }
 
@@ -237,7 +237,7 @@ final class ProcessInjector: FaultInjector {
 
     func end(_ disturbance: Disturbance) {
         switch disturbance.fault.subject {
-        case .connections, .operators, .edges, .devices: return
+        case .connections, .operators, .edges, .devices, .backOffice: return
         case .nodes: for number in disturbance.nodes { mend(.node(number), disturbance.fault) }
         case .acquirer where disturbance.fault == .acquirerKilled: bringUp(.acquirer)
         case .acquirer: cluster.tellAcquirer("reset")

@@ -1,0 +1,71 @@
+"""Scenarios in virtual time with an operator's node files and routing policy."""
+
+import re
+from pathlib import Path
+
+import pytest
+from support.chaos import broken, play
+from support.demo import run
+
+POLICY = "\nrouting: {{strategy: ordered, rules: [{{name: all, links: [{}]}}]}}\n"
+NODES = "nodes: [shop/eu-1/node.yaml, shop/us-1/node.yaml]"
+
+
+@pytest.fixture(scope="module")
+def folder(module_path: Path) -> Path:
+    """Files for production with two live hosts, of which they prefer the second."""
+    places = ["eu-1@eu/a", "eu-2@eu/b", "us-1@us/a"]
+    done = run(
+        *("cluster", "init", module_path / "shop", "--production"),
+        *(f"--node={place}=127.0.0.1:{7001 + number}" for number, place in enumerate(places)),
+        *("--live-acquirer=first=127.0.0.1:1", "--live-acquirer=second=127.0.0.1:2"),
+        "--acquirer=sandbox=127.0.0.1:3",
+    )
+    assert done.returncode == 0, done.stderr
+    for file in module_path.glob("shop/*/node.yaml"):
+        text = file.read_text().replace("name: first\n", "name: first\n    dialect: iso1993\n")
+        text = text.replace("\ncluster:\n", "\ncluster:\n  placements: [{shards: 2, home: us}]\n")
+        text = re.sub(r"(?m)^  shards: .*\n", "", text)
+        file.write_text(text + POLICY.format("second, first, sandbox"))
+    return module_path
+
+
+def scenario(folder: Path, files: str, rest: str = "") -> Path:
+    path = folder / "mine.yaml"
+    path.write_text(
+        f"about: a\nexpect: b\ncluster: {{files: {{{files}}}}}\n"
+        f"load: {{rate: 1/s, duration: 20s, webhooks: false}}\n{rest}\n"
+    )
+    return path
+
+
+def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
+    steps = "recovery: 1min\nsteps: [{fault: acquirer-declining, link: first, at: 1ms, for: 19s}]"
+    [verdict] = play(scenario(folder, NODES, steps))
+    assert (broken(verdict), verdict["availability"]) == (["step 1 had no effect"], 100)
+    assert verdict["leaders"][-1]["node"] == "node3"
+
+    (folder / "next.yaml").write_text(POLICY.format("first"))
+    path = scenario(folder, NODES + ", routing: next.yaml", steps)
+    [verdict] = play(path)
+    assert broken(verdict) == []
+    assert verdict["availability"] < 70
+    told = run("chaos", "explain", path).stdout
+    for words in ("node3 is us-1", "Only the live links", "A simulated Adyen plays second"):
+        assert words in told
+
+
+@pytest.mark.parametrize(
+    ("files", "words"),
+    [
+        ("nodes: [nowhere.yaml]", "nowhere.yaml"),
+        ("nodes: [wrong.yaml]", "wrong.yaml:2"),
+        ("nodes: [shop/eu-1/node.yaml, shop/eu-1/node.yaml]", "named twice"),
+        (NODES + ", routing: wrong.yaml", "wrong.yaml:2"),
+    ],
+)
+def test_a_wrong_file_is_named_before_the_run(folder: Path, files: str, words: str) -> None:
+    (folder / "wrong.yaml").write_text(POLICY.format("third"))
+    done = run("chaos", "run", scenario(folder, files))
+    assert (done.returncode > 1, done.stdout) == (True, "")
+    assert words in done.stderr
