@@ -17,6 +17,8 @@ final class LinkWatch: @unchecked Sendable {
     private var terms: [String: [String: Term]] = [:]
     private var found: [String: Int] = [:]
     private(set) var writeCount = 0
+    /// Gets each message of the standard dialect that a node writes.
+    var onMessage: ((Message) -> Void)?
 
     init(_ world: World) {
         self.world = world
@@ -107,15 +109,24 @@ private final class WatchedStream: ByteStream, @unchecked Sendable {
             place = (region, term)
         }
         if let place { watch.sawWrite(of: node, region: place.region, term: place.term) }
+        if let onMessage = watch.onMessage { Self.messages(in: bytes).forEach(onMessage) }
         stream.write(bytes)
     }
 
-    private static func region(in bytes: [UInt8]) -> String? {
+    private static func messages(in bytes: [UInt8]) -> [Message] {
         var decoder = FrameDecoder(.link)
         decoder.feed(bytes)
-        guard case .message(let content)? = try? decoder.next(),
-            let message = try? Codec.decode(content, specification: Dialect.standard.specification),
-            let element = message.text(.privateData), element.hasPrefix("91")
+        var messages: [Message] = []
+        while case .message(let content)? = try? decoder.next(),
+            let message = try? Codec.decode(content, specification: Dialect.standard.specification)
+        {
+            messages.append(message)
+        }
+        return messages
+    }
+
+    private static func region(in bytes: [UInt8]) -> String? {
+        guard let element = messages(in: bytes).first?.text(.privateData), element.hasPrefix("91")
         else { return nil }
         return String(element.dropFirst(4))
     }
