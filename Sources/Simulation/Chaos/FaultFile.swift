@@ -138,7 +138,7 @@ extension ChaosFault {
         let hasText = if case .text = measure { true } else { false }
         guard
             hasText || [.edges, .devices].contains(subject)
-                || [.webhooksFailing, .webhooksHanging].contains(self)
+                || [.webhooksFailing, .webhooksHanging, .lull].contains(self)
         else { return nil }
         return "\(rawValue) needs a cluster that the harness has started"
     }
