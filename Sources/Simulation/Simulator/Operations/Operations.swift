@@ -35,7 +35,9 @@ final class Operations {
     var isRestoring: Bool { restorer.isRestoring }
 
     var counts: [String: Int] {
-        Dictionary((restorer.cases + staff.cases).map { ($0, 1) }, uniquingKeysWith: +)
+        let splits = run.gateway.slots.finished.map { _ in "split" }
+        return Dictionary(
+            (splits + restorer.cases + staff.cases).map { ($0, 1) }, uniquingKeysWith: +)
     }
 
     /// Whether a restore, also one under way, may have lost an answer of this time of the world.

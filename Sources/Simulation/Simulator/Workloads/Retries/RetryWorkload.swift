@@ -43,20 +43,24 @@ final class RetryWorkload: Workload {
                 links: kinds)
         }
         poller = EventPoller(run.gateway, run.client(for: plan))
-        // A workload may also use the merchant after its own, and `growth` uses all.
-        let (load, own) = (run.scenario.load, run.merchant(of: plan).id)
-        let isShared = load.workloads.contains { other in
-            other != plan
-                && (other.kind == .growth
-                    || (0...1).contains { run.merchant(of: other, offset: $0).id == own })
-        }
-        let isShopBusy = load.hasWebhooks || load.deviceCount + load.subscriptionCount > 0
         till =
-            !isShared && load.paymentsInTenSeconds == 0 && (plan.merchant > 1 || !isShopBusy)
+            Self.hasOwnMerchant(plan, in: run.scenario.load)
             ? SimulatedDevice(
                 run.gateway, name: "till", seed: random.next(),
                 secretKey: run.merchant(of: plan).secretKey) : nil
         if plan.isAimed { run.keepBackups() }
+    }
+
+    /// Another workload may also use the merchant after its own, and `growth` uses all.
+    private static func hasOwnMerchant(_ plan: WorkloadPlan, in load: ChaosLoad) -> Bool {
+        for other in load.workloads where other != plan {
+            let next: Int = other.merchant % load.merchantCount + 1
+            if other.kind == .growth || [other.merchant, next].contains(plan.merchant) {
+                return false
+            }
+        }
+        let isShopBusy = load.hasWebhooks || load.deviceCount > 0 || load.subscriptionCount > 0
+        return load.paymentsInTenSeconds == 0 && (plan.merchant > 1 || !isShopBusy)
     }
 
     var counts: [String: Int] {

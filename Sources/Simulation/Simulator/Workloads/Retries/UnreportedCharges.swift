@@ -1,4 +1,5 @@
 import Clearing
+import Links
 import Primitives
 import ProcessorHost
 import Processors
