@@ -4,8 +4,16 @@ extension WorkloadSpec {
         options: [
             PlanOption("journal", .flag, "its aimed restore has the host's journal"),
             PlanOption("loses_changes", .flag, "that restore loses a new amount and a new card"),
+            PlanOption("closure", .flag, "a further merchant is closed for three days"),
         ], sizeMax: 300,
-        refusal: { _, plan in
+        refusal: { billing, plan in
+            if billing.options.flag("closure"),
+                plan.load.workloads.count > 1 || plan.load.subscriptionCount > 0
+            {
+                return PlanRefusal(
+                    "closure counts the days, which other workloads let pass",
+                    remedy: "Remove the option, or the others.")
+            }
             guard !plan.cluster.links.contains(where: \.takesTestCards) else { return nil }
             return PlanRefusal(
                 "billing has no link for test cards",

@@ -143,8 +143,7 @@ struct BillingChecks {
         if case .paid(_, let isOutOfBand) = invoice.status {
             let needsCharge = isOutOfBand || invoice.amountDue > 0
             guard isCharged(invoice) == needsCharge else {
-                return
-                    "P2 \(invoice.id) is paid, and has \(charges[invoice.subject]?.map(\.story) ?? [])"
+                return "P2 \(invoice.id) is paid, and has \(needsCharge ? "no" : "a") charge"
             }
             // Only a failed capture lets a customer owe a charge again.
             if let receipt = invoice.receipts.first(where: { $0.payment == invoice.payment }),

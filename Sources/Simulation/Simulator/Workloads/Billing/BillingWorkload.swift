@@ -15,6 +15,7 @@ final class BillingWorkload: Workload {
     private let shop: BillingShop
     /// Before the shop has canceled everything.
     private var settled: BillingBooks?
+    private var found: [String] = []
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.plan, self.run, office) = (plan, run, BillingOffice(plan, run))
@@ -51,6 +52,10 @@ final class BillingWorkload: Workload {
     }
 
     func finish() throws {
+        if plan.options.flag("closure") {
+            found = try ClosedShop(beside: office.scope.merchant, run).play()
+            office.count("merchant_reopened")
+        }
         let books = try office.settle()
         settled = books
         try office.cancelAll(in: books)
@@ -64,7 +69,8 @@ final class BillingWorkload: Workload {
         // Another workload's lost sales, or its days, may rightly hold an invoice.
         let isProven = !run.counterparts.hasHost || host == "journal" && !losesChanges
         let needless = office.released.filter { _ in isProven && office.isUndisturbed }
-        return checks.violations(settled: settled) + needless.map { "P3 \($0) was held" }.sorted()
+        return found + checks.violations(settled: settled)
+            + needless.map { "P3 \($0) was held" }.sorted()
     }
 
     /// The cancellations race the renewals. A dark link makes sure that they win.
@@ -105,6 +111,7 @@ final class BillingWorkload: Workload {
             order.beforeAdoption = { [run] in run.injector.setDark(true, link: stripe) }
         }
         try run.operations.restore(order)
+        office.count("restored")
         if let stripe { run.injector.setDark(false, link: stripe) }
         try run.world.run(for: .seconds(2))
     }

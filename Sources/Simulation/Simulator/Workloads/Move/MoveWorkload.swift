@@ -302,6 +302,7 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         }
         try run.operations.restore(order)
         knownRestoreCount += 1
+        office.count("restored")
         doubtEnd = run.calendar.now.advanced(byMilliseconds: 14 * CivilDay.milliseconds)
         try pass(days: 0)
         try run.desk.wait("the time in which Stripe's events reach no endpoint") {
