@@ -9,6 +9,7 @@ extension WorkloadSpec {
         options: [
             PlanOption(
                 "back", .choice(["some", "all"]), "customers go back once", drawn: ["some", "all"]),
+            PlanOption("reused_plan", .flag, "an upgrade has to correct one of three moved prices"),
             PlanOption("past", .choice(pasts), "one subscriber's past; by default drawn"),
             PlanOption(
                 "restore", .choice(["early", "outlasting", "late"]),
@@ -25,6 +26,9 @@ extension WorkloadSpec {
                 return PlanRefusal(
                     "move needs the merchant's own account at Stripe",
                     remedy: "Add {kind: stripe, payee: merchant} to cluster.acquirers.")
+            }
+            guard plan.has(.upgrade) || !move.options.flag("reused_plan") else {
+                return PlanRefusal("reused_plan needs an upgrade", remedy: "Add that step.")
             }
             guard move.isAimed || move.options["restore"] ?? move.options["force"] == nil else {
                 return PlanRefusal("restore and force are aimed faults", remedy: "Add aimed: true.")

@@ -43,6 +43,7 @@ final class MoveWorkload: Workload, @unchecked Sendable {
     /// The restores after which the shop has repeated its runs.
     private var knownRestoreCount = 0
     private var audit: [AuditLine] = []
+    private var reusedPlan: ReusedPlan?
     private var found: [String] = []
     private var world: World { run.world }
 
@@ -86,9 +87,17 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         try run.desk.wait("Stripe") { stripe.seconds > 0 }
         shop.open(past: plan.options.choice("past"))
         try office.awaitAnswers()
+        guard plan.options.flag("reused_plan") else { return }
+        let reused = ReusedPlan(office, stripe)
+        reusedPlan = reused
+        try move("kind=copy") {}
+        try move("kind=cut_over&confirm=true&old_endpoint=\(shop.oldEndpoint)&\(reused.share)") {}
+        try pass(days: 8)
+        try reused.change()
     }
 
     func play() throws {
+        try reusedPlan?.awaitCorrection()
         try pass(days: draw(0...9))
         try move("kind=copy") { shop.actAtStripe() }
         let losesCutOver = restore == .early || restore == .outlasting
@@ -152,6 +161,8 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         // Without changes, so that every planned end comes.
         for days: Int64 in [16, 16, 1] { try pass(days: days) }
         try collect()
+        // No later read at Stripe may have changed the other two.
+        try reusedPlan?.awaitCorrection()
         try readAudit()
         // An event may wait for its next attempt.
         for round in 0...12 {
