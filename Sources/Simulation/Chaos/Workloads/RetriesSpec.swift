@@ -5,6 +5,8 @@ public enum RestoreCase: String, CaseIterable, Sendable {
     case secondRestore = "second_restore"
     /// The log's last object is cut short.
     case archiveCut = "archive_cut"
+    /// The archive fails at the first step: in a second restore, before it has the opening.
+    case longestLag = "longest_lag"
     case archiveFailing = "archive_failing"
     /// The archive has a deferred payment and a payout, and lacks their cancels.
     case lostCancels = "lost_cancels"
@@ -31,7 +33,7 @@ extension WorkloadSpec {
             PlanOption(
                 "with", .words(RestoreCase.allCases.map(\.rawValue)),
                 "the circumstances of the aimed restore")
-        ], sizeMax: 20,
+        ], sizeMax: 10,
         refusal: { workload, plan in
             let (links, cases) = (plan.cluster.links, workload.options.words("with"))
             if !links.contains(where: \.takesTestCards) {

@@ -20,10 +20,31 @@ struct RestoreChecks {
             + archived.filter { !ids.contains($0) }.map { "P1 \($0) was archived, and is gone" }
     }
 
-    private func fault(of order: OrderBook.Order) -> String? {
-        let payments = money.compared.filter {
-            order.has(amount: $0.payment.terms.amount.minorUnits)
+    /// The rare fates that the orders with a lost charge have had.
+    var cases: [String] {
+        book.orders.map(payments(of:)).flatMap { all -> [String] in
+            let lost = all.map(\.payment).filter(\.isAdopted)
+            let retries = all.filter { !$0.payment.isAdopted }
+            guard !lost.isEmpty, all.count > 1 else { return [] }
+            let offline = retries.compactMap(\.payment.offline)
+            let fates: KeyValuePairs<String, Bool> = [
+                "two_lost_halves": lost.count > 1,
+                "double_with_lost_refund": lost.flatMap(\.refunds).contains(where: \.isAdopted),
+                "device_sale_lost": offline.contains { $0.device != nil },
+                "retry_deferred": offline.contains { $0.device == nil },
+                "retry_unheard": retries.contains { $0.theirs.isEmpty },
+                "twin_was_hold": retries.flatMap(\.theirs).contains { $0.captured == 0 },
+            ]
+            return fates.filter(\.value).map(\.key)
         }
+    }
+
+    private func payments(of order: OrderBook.Order) -> [PaymentComparison] {
+        money.compared.filter { order.has(amount: $0.payment.terms.amount.minorUnits) }
+    }
+
+    private func fault(of order: OrderBook.Order) -> String? {
+        let payments = payments(of: order)
         // A payer may pay a code that the bank has closed unpaid, and rightly gets that back.
         let closed = payments.filter { $0.theirs.contains { $0.count(.cancel) > 0 } }
         let late =

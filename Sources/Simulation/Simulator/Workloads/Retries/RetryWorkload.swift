@@ -122,7 +122,7 @@ final class RetryWorkload: Workload {
         beginDay()
         let backup = try run.operations.backUp()
         let backedUp = world.elapsed
-        for _ in 0..<8 * plan.size { try step(repeats: false) }
+        for _ in 0..<8 { try step(repeats: false) }
         let moment = run.calendar.wallNow
         try world.run(for: Operations.archiving + .milliseconds(100))
         var order = RestoreOrder()
@@ -144,7 +144,7 @@ final class RetryWorkload: Workload {
         if wanted.contains(.returnedDuringAdoption) { order.originalReturns = .duringAdoption }
         try lose(stepCount: wanted.contains(.secondRestore) ? 10 : 16, order)
         if plays(.deviceReplayed) { till?.close() }
-        for step in script(stepCount: 12) { try step() }
+        for step in script(stepCount: 12 * plan.size) { try step() }
         setDark(false)
     }
 
@@ -158,8 +158,10 @@ final class RetryWorkload: Workload {
             shops[0].orderUnwanted()
             try world.run(for: .seconds(3))
         }
-        let steps = script(stepCount: stepCount - 1)
-        let cut = cancels || credit ? 0 : Int.random(in: 0...steps.count, using: &random)
+        let steps = script(stepCount: stepCount * plan.size - 1)
+        let cut =
+            plays(.longestLag) || cancels || credit
+            ? 0 : Int.random(in: 0...steps.count, using: &random)
         for step in steps[..<cut] { try step() }
         var order = order
         order.whileArchiveIsDown = { [self] in
@@ -287,6 +289,7 @@ final class RetryWorkload: Workload {
             archived: book.told.filter { !run.operations.mayHaveLost(answeredAt: $0.at) }.map(\.id),
             chargesOnce: run.operations.restoreCount == 0 || hasOneKey
                 || archivesFirst && !wanted.contains(.archiveCut))
+        cases.formUnion(checks.cases)
         return try checks.violations + poller.violations()
     }
 }
