@@ -165,7 +165,6 @@ final class GrowthWorkload: Workload {
     func finish() throws {
         try merchants.finish()
         try story.wait("the healing") { faults.isWhole }
-        story.counts["split"] = gateway.slots.finished.count
         guard destroysKey else { return }
         try story.wait("the old key") { gateway.nodes.allSatisfy { !$0.keys.versions.contains(1) } }
     }
