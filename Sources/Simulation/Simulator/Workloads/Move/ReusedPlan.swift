@@ -2,7 +2,7 @@ import Primitives
 import WebWire
 
 /// Three subscribers of a deleted plan of 5.00, whose id a plan of 12.00 has taken. Before an
-/// upgrade all have the new plan. It has to correct only the one that shows no choice of the shop's.
+/// upgrade all have the new plan. It corrects only the one that shows no choice by the shop.
 struct ReusedPlan {
     private let office: BillingOffice
     private let subscriptions: [JSONValue]
