@@ -1,5 +1,6 @@
 import Chaos
 import Clearing
+import Connectors
 import Links
 import Payments
 import Primitives
@@ -62,7 +63,13 @@ struct MessageWait {
     }
 
     private func patience(for one: PaymentComparison) -> Duration {
-        guard givenUp[one.payment.id] == one.payment.version else { return Self.repetitions.first }
+        guard givenUp[one.payment.id] == one.payment.version else {
+            // A refund without a key is repeated only after many quiet periods.
+            return one.processors.reduce(Self.repetitions.first) {
+                let count = WorldProcessor.connector(of: $1.kind)?.abilities.refundQuietPeriodCount
+                return $0 + $1.link.quietPeriod * (count ?? 0)
+            }
+        }
         return one.breaks.isEmpty || one.awaitsStripesKey ? Self.repetitions.later : .zero
     }
 

@@ -65,6 +65,10 @@ struct MoneyChecks {
             let name = processor.link.name
             let own = rest.filter { $0.source == name && $0.kind == .missingWithUs }
             rest.removeAll(where: own.contains)
+            // A link reports its silence beside overdue money, which needs a cause of its own.
+            if books.breaks.contains(where: { $0.source == name && $0.id.hasPrefix("txn_") }) {
+                rest.removeAll { $0.id == "\(name):batches" }
+            }
             var sums: [String: Int64] = [:]
             for one in books.journaled
             where one.link == name && one.attempt == nil
