@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Vault
 
 /// Does one step that a subscription or an invoice takes by itself. The caller holds no lane. Loop
 /// only.
@@ -44,8 +45,7 @@ struct BillingTimer {
             return .none
         }
         if case .invoice(let invoice) = record, await collector.followAdopted(by: invoice) {
-            return .done(
-                next: invoice.subscription.map { [RecordID(.subscription, $0.stem)] } ?? [])
+            return .done(next: await waiting(for: invoice))
         }
         if case .invoice(let invoice) = record { await collector.releaseBlocked(invoice) }
         let desk = BillingDesk(shard, of: record.owner)
@@ -67,8 +67,18 @@ struct BillingTimer {
         guard await collector.perform(directive, from: input, of: record.owner, deadline: deadline),
             case .invoice(let invoice) = record
         else { return if case .attempt = directive { .blocked } else { .none } }
-        let subscription = invoice.subscription.map { RecordID(.subscription, $0.stem) }
-        return .done(next: [id] + (subscription.map { [$0] } ?? []))
+        return await .done(next: [id] + waiting(for: invoice))
+    }
+
+    /// Its subscription, or after that one's end the invoice of the next period.
+    private func waiting(for invoice: Invoice) async -> [RecordID] {
+        guard let id = invoice.subscription else { return [] }
+        let subscription: Subscription? = await shard.replica.stored(id.stem)
+        guard subscription?.status.ended != nil,
+            let end = invoice.lines.first(where: { $0.item == nil })?.billed.period.end
+        else { return [RecordID(.subscription, id.stem)] }
+        let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
+        return [RecordID(.invoice, ids.renewal(of: id, at: end).stem)]
     }
 
     /// An operator's pause spares an attempt that a caller waits for, and the end of a begun one.

@@ -36,6 +36,7 @@ struct Collecting {
             guard !work.isCustomerGone, !isOrphan else { return try stop(invoice) }
             guard work.reaches(time, until: until) else { return }
             guard !work.precedesReopening(time) else { return try stop(invoice) }
+            if try Timers(work: work).isHeldBack(invoice) { break }
             if let pause = subscription?.collectionPause, invoice.reason != .manual {
                 try Finalizing(work: work).finalize(&invoice, under: pause)
             } else {

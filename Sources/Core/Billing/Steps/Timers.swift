@@ -51,6 +51,37 @@ struct Timers {
         }
     }
 
+    /// Whether a draft that outlasts its subscription waits for the first attempt of the period
+    /// before. A cancellation makes all missed renewals at once, and they keep their order.
+    func isHeldBack(_ draft: Invoice) throws(BillingStop) -> Bool {
+        guard case .finalizes = draft.collection, let ended = try endedSubscription(of: draft),
+            draft.lines.contains(where: { $0.item == nil })
+        else { return false }
+        let earlier = work.ids.renewal(of: ended, at: draft.period.start)
+        return try work.invoice(earlier)?.precedesNextPeriod == true && earlier != draft.id
+    }
+
+    /// Nil under a test clock, which takes all steps in order by itself.
+    private func endedSubscription(of renewal: Invoice) throws(BillingStop) -> SubscriptionID? {
+        guard renewal.reason == .cycle, renewal.testClock == nil,
+            try work.subscription(renewal.subscription)?.status.ended != nil
+        else { return nil }
+        return renewal.subscription
+    }
+
+    /// Ends the wait of the next period's draft.
+    private func release(after renewal: Invoice) throws(BillingStop) {
+        guard !renewal.precedesNextPeriod, let ended = try endedSubscription(of: renewal),
+            let before = work.stored[renewal.id.row].flatMap(Invoice.init),
+            before.precedesNextPeriod,
+            let end = before.lines.first(where: { $0.item == nil })?.billed.period.end,
+            var next = try work.invoice(work.ids.renewal(of: ended, at: end)),
+            case .finalizes(let time) = next.collection
+        else { return }
+        next.due = time
+        work.put(next)
+    }
+
     func warn(_ subscription: inout Subscription) {
         subscription.isTrialEndTold = true
         work.tell(.trialWillEnd, subscription.id.row)
@@ -63,7 +94,10 @@ struct Timers {
     private func update(_ changed: Invoice) throws(BillingStop) {
         var invoice = changed
         invoice.due = due(of: invoice)
+        // The earlier invoice ends the wait. This timer is for one that a restore has lost.
+        if try isHeldBack(invoice) { invoice.due = work.now.adding(hours: 1) }
         work.put(invoice)
+        try release(after: invoice)
         if var subscription = try work.subscription(invoice.subscription),
             subscription.status.ended == nil || subscription.invoices.contains(invoice.id)
         {
