@@ -160,6 +160,7 @@ struct DoubleDesk {
             isExact || second.created >= first.created
                 || second.trace.sequence > first.trace.sequence
         else { return nil }
+        if !isExact, await isOtherRenewal(twin, than: lost) { return nil }
         var name = freeName ?? "\(id):double"
         if let old = await replica.clearingBreak(name), !isExact || old.twin == other {
             // The first twin has lost its money, and lends its name to the third charge's break.
@@ -177,6 +178,26 @@ struct DoubleDesk {
             since: shard.clock.now(isLive: lost.isLive))
         found.twin = other
         return found.with(.noted(lost.terms.amount), in: shard.host.clusterVersion)
+    }
+
+    /// Renewals have the amount and the card of earlier ones. One cannot repeat a lost charge if
+    /// its period began after the opening, or if that charge has paid another renewal.
+    private func isOtherRenewal(_ twin: Payment, than lost: Payment) async -> Bool {
+        guard let own = await renewal(of: twin) else { return false }
+        if let other = await renewal(of: lost), other.id != own.id, other.payment == lost.id {
+            return true
+        }
+        guard let end = shard.window.newest(isLive: twin.isLive)?.end else { return false }
+        return own.period.end >= end.advanced(byMilliseconds: Doubt.marginMilliseconds)
+    }
+
+    /// Nil also for the final invoice of a cancellation, which a shop may repeat.
+    private func renewal(of payment: Payment) async -> Invoice? {
+        guard let id = payment.terms.details.invoice,
+            let invoice: Invoice = await replica.stored(id.stem), invoice.reason == .cycle,
+            invoice.lines.contains(where: { $0.item == nil })
+        else { return nil }
+        return invoice
     }
 
     /// Names the twin of a line that no payment has taken. Adopts a refund whose payment has come

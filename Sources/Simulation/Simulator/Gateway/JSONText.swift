@@ -132,8 +132,10 @@ enum JSONText: Hashable {
                 position += 1
             }
             let whole = Int64(String(decoding: bytes[start..<position], as: UTF8.self))
-            // Percentages have a fraction, and the simulated shops use only whole ones.
-            _ = takeWord(".0")
+            // Percentages have a fraction, which no simulated shop reads.
+            if take(".") {
+                while let byte = next, (0x30...0x39).contains(byte) { position += 1 }
+            }
             return whole.map { .number($0) }
         }
     }

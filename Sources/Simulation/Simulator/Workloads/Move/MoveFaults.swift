@@ -76,7 +76,7 @@ final class MoveFaults {
     /// Draws a fault for a call that is about to act. A later kill meets the commits behind it.
     private func disturb(_ request: WebRequest) -> CallFault? {
         let object = request.path.split(separator: "/").last.map(String.init)
-        if failsReads, request.method == "GET", request.path.hasPrefix("/v1/customers") {
+        if failsReads, request.method == "GET" {
             office.count("read_failed_after_event")
             return .keyRevoked
         }
