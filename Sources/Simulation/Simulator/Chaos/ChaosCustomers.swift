@@ -141,7 +141,7 @@ final class ChaosCustomers {
         var longest = 0
         for merchant in recorders {
             let payments = merchant.subjects
-            let count = nodes.count * min(4, 1 + payments.count / 100)
+            let count = nodes.count * min(8, 1 + payments.count / 10)
             longest = max(longest, payments.count / max(1, count))
             for place in 0..<count {
                 let part = stride(from: place, to: payments.count, by: count).map { payments[$0] }

@@ -1,4 +1,5 @@
 import Chaos
+import Clearing
 import Payments
 import Primitives
 import Topology
@@ -18,6 +19,7 @@ final class EventChecks {
     private var lastListing = Timestamp(milliseconds: 0)
     /// The shop's newest event when the last copy opened. A copy repeats no earlier delivery.
     private var newestAtOpening: UInt64?
+    private var lastOpening = Timestamp(milliseconds: 0)
     private var isOpen = false
     /// From then on no restore can undo a listed event.
     private var isFinished = false
@@ -25,8 +27,8 @@ final class EventChecks {
 
     /// The API lists events for 30 days.
     private static let listedMilliseconds = 29 * CivilDay.milliseconds
-    /// As long as an event is retried that was refused three times.
-    private static let deliveryMax = Duration.seconds(1000)
+    /// The closing's day has made every retry due. This leaves room for two more.
+    private static let deliveryMax = Duration.seconds(120)
 
     init(_ run: SimulationRun) {
         self.run = run
@@ -62,7 +64,7 @@ final class EventChecks {
     func willRestore() { shop?.stop() }
 
     func didRestore() {
-        newestAtOpening = .max
+        (newestAtOpening, lastOpening) = (.max, run.calendar.now)
         shop?.newestEvent { [self] in newestAtOpening = $0 ?? 0 }
     }
 
@@ -78,22 +80,29 @@ final class EventChecks {
         let oldest = run.calendar.now.advanced(byMilliseconds: -Self.listedMilliseconds)
         if lastListing < oldest { horizon = oldest }
         lastListing = run.calendar.now
-        for (place, client) in clients.enumerated() {
-            let known = listed[place].keys.max() ?? 0
-            var cursor = ""
-            pages: while true {
-                let page = try client.get("/v1/events", "limit=\(cursor.isEmpty ? 5 : 50)" + cursor)
-                for event in page["data"]?.elements ?? [] {
-                    guard let id = event["id"]?.text, let number = EventID(id)?.number,
-                        number > known
-                    else { break pages }
-                    (listed[place][number], cursor) = (
-                        EventBook.Told(event), "&starting_after=\(id)"
-                    )
-                }
-                if page["has_more"] != .bool(true) { break }
+        for place in clients.indices where place > 0 || !getsAllEvents { try list(at: place) }
+    }
+
+    private func list(at place: Int) throws {
+        let known = listed[place].keys.max() ?? 0
+        let types = EventBook.singleTypes.map { "&types[]=\($0)" }.joined()
+        var query = "limit=\(known == 0 ? 100 : 1)"
+        while true {
+            let page = try clients[place].get("/v1/events", query + types)
+            for event in page["data"]?.elements ?? [] {
+                guard let id = event["id"]?.text, let number = EventID(id)?.number, number > known
+                else { return }
+                listed[place][number] = EventBook.Told(event)
+                query = "limit=\(known == 0 ? 100 : 20)&starting_after=\(id)"
             }
+            guard page["has_more"] == .bool(true) else { return }
         }
+    }
+
+    /// Whether the shop's server must get an unbroken sequence, which makes the list needless. A
+    /// restore leaves a gap in the numbers, and so do events that expire within one jump.
+    private var getsAllEvents: Bool {
+        shop != nil && newestAtOpening == nil && horizon <= run.world.parameters.wallStart
     }
 
     func violations(in books: Books) throws -> [String] {
@@ -104,28 +113,38 @@ final class EventChecks {
                 $0.id.stem.slot == merchant.id.stem.slot && !$0.isLive
                     && !early.contains($0.id)
             }
-            found += EventBook.faults(of: listed[place], payments.filter { $0.created >= horizon })
-            if place == 0, shop != nil { found += try deliveryFaults(payments) }
+            found +=
+                try place == 0 && getsAllEvents
+                ? sequenceFaults(payments)
+                : EventBook.faults(of: listed[place], payments.filter { $0.created >= horizon }) {
+                    $0.created < lastOpening || $0.isAdopted
+                }
         }
-        return found
+        return try found + (shop == nil || getsAllEvents ? [] : deliveryFaults())
     }
 
-    private func deliveryFaults(_ payments: [Payment]) throws -> [String] {
-        let newest = max(listed[0].keys.max() ?? 0, book.deliveries.keys.max() ?? 0)
-        guard newest > 0 else { return [] }
-        // A restore leaves a gap in the numbers, and so do events that expire within one jump.
-        let floor = newestAtOpening ?? (horizon > run.world.parameters.wallStart ? book.first : nil)
-        var missing: [UInt64] {
-            listed[0].keys.filter { $0 > floor ?? 0 && book.deliveries[$0] == nil }.sorted()
+    private func sequenceFaults(_ payments: [Payment]) throws -> [String] {
+        let event = try clients[0].get("/v1/events", "limit=1")["data"]?.elements.first
+        let listed = event?["id"]?.text.flatMap { EventID($0) }?.number
+        guard let newest = listed ?? book.deliveries.keys.max() else {
+            return EventBook.faults(of: [:], payments)
         }
-        let end = run.world.elapsed + Self.deliveryMax
-        while floor == nil ? !book.isWhole(through: newest) : !missing.isEmpty,
-            run.world.elapsed < end
-        {
-            try run.world.run(for: .milliseconds(500))
+        try awaitDeliveries { book.isWhole(through: newest) }
+        return book.violations(newest: newest, payments: payments)
+    }
+
+    private func deliveryFaults() throws -> [String] {
+        var missing = listed[0].keys.filter { $0 > newestAtOpening ?? book.first ?? 0 }.sorted()
+        try awaitDeliveries {
+            missing.removeAll { book.deliveries[$0] != nil }
+            return missing.isEmpty
         }
-        guard floor != nil else { return book.violations(newest: newest, payments: payments) }
         return book.faults.map { "P8 \($0)" }
             + (missing.isEmpty ? [] : ["P8 the listed events \(missing.prefix(5)) never came"])
+    }
+
+    private func awaitDeliveries(_ areDone: () -> Bool) throws {
+        let end = run.world.elapsed + Self.deliveryMax
+        while !areDone(), run.world.elapsed < end { try run.world.run(for: .milliseconds(250)) }
     }
 }

@@ -11,7 +11,10 @@ struct ProgressChecks {
     init(_ run: SimulationRun) { self.run = run }
 
     func requireAfterHealing() throws {
-        guard run.scenario.cluster.links.contains(where: \.takesTestCards) else { return }
+        // The customers of `load.rate` end with one who tries until a payment succeeds.
+        guard run.scenario.load.paymentsInTenSeconds == 0,
+            run.scenario.cluster.links.contains(where: \.takesTestCards)
+        else { return }
         try require(inARow: 1, "after the healing", firstAmount: 91_000)
     }
 

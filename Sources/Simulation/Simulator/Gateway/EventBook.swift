@@ -30,6 +30,14 @@ package final class EventBook {
     /// The lowest number in `deliveries`.
     private(set) var first: UInt64?
 
+    /// The events that an object has at most once.
+    static let singleTypes = [
+        "payment_intent.created", "payment_intent.succeeded", "payment_intent.canceled",
+        "refund.created", "customer.created",
+    ]
+
+    private static let endTypes = ["payment_intent.succeeded", "payment_intent.canceled"]
+
     package init() {}
 
     /// - Parameters:
@@ -86,53 +94,53 @@ package final class EventBook {
     }
 
     /// Compares events, by their numbers, with the payments that they tell of.
-    static func faults(of events: [UInt64: Told], _ payments: [Payment]) -> [String] {
-        doubles(events) + gaps(events, payments)
-    }
-
-    /// Things that happen once, and were told under two ids.
-    private static func doubles(_ events: [UInt64: Told]) -> [String] {
-        let once: Set = [
-            "payment_intent.created", "payment_intent.succeeded", "payment_intent.canceled",
-            "refund.created", "customer.created",
-        ]
-        var seen: Set<Told> = []
-        return events.sorted { $0.key < $1.key }.compactMap { number, delivery in
-            guard once.contains(delivery.type) else { return nil }
-            let isNew = seen.insert(delivery).inserted
-            return isNew ? nil : "P8 \(delivery.type) of \(delivery.object) has two ids: \(number)"
-        }
-    }
-
-    /// Payments of which less or more is told than happened.
-    private static func gaps(_ events: [UInt64: Told], _ payments: [Payment]) -> [String] {
-        var told: [String: Set<String>] = [:]
-        for delivery in events.values {
-            told[delivery.object, default: []].insert(delivery.type)
-        }
+    ///
+    /// - Parameter isInDoubt: whether a restore may have lost a payment's capture.
+    static func faults(
+        of events: [UInt64: Told], _ payments: [Payment],
+        isInDoubt: (Payment) -> Bool = { _ in false }
+    ) -> [String] {
+        var told: [String: [String]] = [:]
         var found: [String] = []
+        for (number, event) in events.sorted(by: { $0.key < $1.key })
+        where singleTypes.contains(event.type) {
+            let earlier = told[event.object] ?? []
+            if endTypes.contains(event.type)
+                ? earlier.last == event.type : earlier.contains(event.type)
+            {
+                found.append("P8 \(event.type) of \(event.object) has two ids: \(number)")
+            }
+            told[event.object] = earlier + [event.type]
+        }
         for payment in payments {
             let types = told["\(payment.id)"] ?? []
-            var expected: Set = ["payment_intent.created"]
-            switch payment.status {
-            case .succeeded: expected.insert("payment_intent.succeeded")
-            case .canceled: expected.insert("payment_intent.canceled")
-            case .requiresPaymentMethod, .requiresConfirmation, .requiresAction, .processing,
-                .deferred, .requiresCapture:
-                break
-            }
-            let ends: Set = ["payment_intent.succeeded", "payment_intent.canceled"]
-            if !expected.isSubset(of: types) || !types.intersection(ends).isSubset(of: expected) {
-                found.append(
-                    "P8 \(payment.id) is \(payment.status.name), and told as \(types.sorted())")
+            let ends = types.filter(endTypes.contains)
+            let end = endTypes.first { $0 == "payment_intent.\(payment.statusName)" }
+            let isTrue =
+                payment.isRevisedByProcessor || isInDoubt(payment)
+                ? end == nil || ends.last == end : ends.count <= 1 && ends.last == end
+            if !isTrue || !types.contains("payment_intent.created") {
+                found.append("P8 \(payment.id) is \(payment.status.name), and told as \(types)")
             }
             for refund in payment.refunds {
                 let id = PartID(payment: payment.id, number: refund.number).text(prefix: "re_")
-                if told[id]?.contains("refund.created") != true {
-                    found.append("P8 \(id) was not told")
-                }
+                if told[id] == nil { found.append("P8 \(id) was not told") }
             }
         }
         return found
+    }
+}
+
+extension Payment {
+    /// Whether a processor has refused its capture, or captured a hold that Sunny had closed. Only
+    /// then may one end follow another.
+    fileprivate var isRevisedByProcessor: Bool {
+        amountCaptured > amountReceived
+            || amountReceived > 0
+                && effects.contains { effect in
+                    guard case .reversal(let request) = effect.kind else { return false }
+                    let attempt = attempts[request.attempt]
+                    return attempt.arrangement != nil && attempt.captured > 0
+                }
     }
 }

@@ -19,6 +19,8 @@ final class SimulatedHooks: @unchecked Sendable {
     }
 
     var trouble: Trouble?
+    /// Closes its hanging connections, and accepts every event from then on.
+    var isHealed = false
     /// Set in a world in which days pass.
     var testClock: (() -> Timestamp)?
     fileprivate var failingSince: Int64?
@@ -63,7 +65,8 @@ final class SimulatedHooks: @unchecked Sendable {
     /// What becomes of a message; a new chance each time.
     fileprivate func behavior(_ number: UInt64) -> Behavior {
         let behavior = draw(number)
-        world.note("event \(number) meets \(behavior)")
+        let status = if case .answer(_, let status) = behavior { "\(status)" } else { "silence" }
+        world.note("event \(number) meets \(status)")
         return behavior
     }
 
@@ -76,7 +79,7 @@ final class SimulatedHooks: @unchecked Sendable {
         }
         var chance = SeededRandom(seed: seed &+ number &* 31 &+ UInt64(tries))
         let pause = Duration.milliseconds(Int64.random(in: 5...400, using: &chance))
-        guard tries < failureCountMax else { return .answer(after: pause, status: 200) }
+        guard tries < failureCountMax, !isHealed else { return .answer(after: pause, status: 200) }
         if chance.chance(1, in: 12) { return .silence }
         return .answer(after: pause, status: chance.chance(1, in: 8) ? 500 : 200)
     }
@@ -101,7 +104,8 @@ struct SimulatedHookSender: WebhookSender {
         var answer = WebhookAnswer.failed("no answer in time")
         var isAccepted = false
         switch hooks.behavior(event) {
-        case .silence: await loop.sleep(for: .seconds(20))
+        case .silence:
+            for _ in 0..<20 where !hooks.isHealed { await loop.sleep(for: .seconds(1)) }
         case .answer(let pause, let status):
             await loop.sleep(for: pause)
             (answer, isAccepted) = (.status(status), status == 200)

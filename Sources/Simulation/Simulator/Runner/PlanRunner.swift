@@ -12,6 +12,7 @@ struct PlanRunner {
     let scrapes: SimulatedScrapes?
     private var world: World { run.world }
     private var gateway: GatewayWorld { run.gateway }
+    private var hookServers: [SimulatedHooks] { [gateway.hooks] + gateway.hooks.others.values }
 
     private static let tick = Duration.milliseconds(250)
     /// Waits do not time out during faults, so those after the last step need a bound of their own.
@@ -63,9 +64,7 @@ struct PlanRunner {
         for processor in run.counterparts.processors { try processor.giveCredentials() }
         try run.events.open()
         try inEachWorkload("open") { if !awaitsUpgrade($0) { try $0.open() } }
-        for hooks in [gateway.hooks] + gateway.hooks.others.values {
-            hooks.testClock = { [unowned run] in run.calendar.now }
-        }
+        for server in hookServers { server.testClock = { [unowned run] in run.calendar.now } }
         try run.operations.prepare()
     }
 
@@ -99,7 +98,7 @@ struct PlanRunner {
         world.note("phase: heal")
         try run.desk.wait("the restore") { !run.operations.isRestoring }
         run.injector.heal()
-        gateway.hooks.failureCountMax = 0
+        for server in hookServers { server.isHealed = true }
         try run.desk.wait("the repairs and orders", why: { waits }) {
             run.injector.isAtRest && run.operations.isAtRest
         }
