@@ -24,9 +24,11 @@ extension WorkloadSpec {
                 "case", .words(LimitCase.allCases.map(\.rawValue)),
                 "the limits to reach; by default invoices")
         ], sizeMax: 1, weight: 16, refusal: testCardRefusal,
-        fit: { workload, _, dice in
+        fit: { workload, plan, dice in
             // The megabytes of `updates` cost as much as many other seeds.
-            let cases = LimitCase.allCases.filter { $0 != .updates }
+            let cases = LimitCase.allCases.filter {
+                $0 != .updates && ($0 != .payouts || plan.cluster.acquirers.first == .iso8583)
+            }
             workload.options["case"] = dice.pick(cases).rawValue
         })
 }

@@ -177,6 +177,12 @@ final class LimitShop {
 
     private func orderPayouts() throws -> Check {
         _ = try pay(card: "bypassPending")
+        // The host's next file makes the money available.
+        for _ in 0..<20 {
+            let funds = try client.get("/v1/balance")["available"]?.elements ?? []
+            if funds.sum("amount") > 50_000 { break }
+            try run.world.run(for: .milliseconds(500))
+        }
         let bodies = (0..<Self.recordCount).map {
             "amount=\(100 * playCount + $0)&currency=usd" + Self.largestMetadata()
         }
