@@ -17,7 +17,7 @@ private let crowded = """
       acquirers: [iso8583, {kind: stripe, timeout: 1s}, adyen]
       bounds: {entry: 600, cache: 1}
       edges: 1
-    load: {rate: 0.5/s, mix: {holds: 0%}, workloads: [money, {kind: records, merchant: 2, size: 8}]}
+    load: {rate: 0.5/s, mix: {holds: 0%}, workloads: [money, {kind: records, merchant: 2, size: 4}]}
     steps:
       - {name: first, fault: kill, target: 40% of nodes, payments: 3, for: 9s}
       - {fault: key-rotation, after: first, wait: 1s}

@@ -98,7 +98,11 @@ private struct MixedPlan {
             (.dayEnd, hasRenewals ? 1 : 4), (.dayEnd, 8), (.restore, 20),
         ]
         for (fault, count) in odds where dice.oneIn(count) {
-            let step = step(fault)
+            var step = step(fault)
+            // Months of daily renewals would cost as much as dozens of other seeds.
+            if fault == .dayEnd, hasRenewals {
+                step.amount = .time(.seconds(86_400 * dice.draw(1...3)))
+            }
             plan.addIfPossible(step)
         }
     }
