@@ -42,11 +42,12 @@ MEMORY_BYTES_MIN = 10 << 30
 LONGEST = [
     *("shops", "membership", "chaos", "package", "restore", "console_pages", "operator_console"),
     *("alerts", "rolling_upgrade", "vault_cluster", "openapi", "link_credentials", "checkout_page"),
+    "chaos_deployed",
     *("chaos_processes", "signer", "routing", "shop", "bench", "cluster", "lake", "backups"),
     *("processor_books", "stripe_js", "crashes", "releases", "privacy", "console", "settlement"),
     *("processor_faults", "operators", "growth", "hsms", "evidence", "reports", "till", "canary"),
     *("restore_splits", "rule_packs", "devices", "vault", "retention", "lifecycle", "totals"),
-    *("till_hour", "telemetry", "acquirer_silence", "sample_demo", "chaos_deployed"),
+    *("till_hour", "telemetry", "sample_demo"),
 ]
 
 # The folders that are given back, each with how many tests had failed when it was lent.

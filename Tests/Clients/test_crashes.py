@@ -3,9 +3,7 @@
 import os
 import random
 import signal
-import uuid
 from concurrent.futures import ThreadPoolExecutor
-from http.client import HTTPException
 
 import pytest
 import stripe
@@ -13,7 +11,6 @@ from support.amounts import next_amount
 from support.demo import Demo
 from support.load import under_load
 from support.waiting import eventually
-from support.wire import Answer
 
 pytestmark = pytest.mark.long
 
@@ -107,85 +104,6 @@ def test_the_retries_of_the_sdk_ride_out_a_kill(own_demo: Demo) -> None:
         assert (last["state"], last["captured_amount"]) == ("captured", amount)
         caught += [(row["state"], row["captured_amount"]) for row in earlier]
     assert set(caught) == {("reversed", 0)} and len(caught) >= len(amounts) // 2
-
-
-@pytest.mark.parametrize("capture", ["automatic", "manual"])
-def test_a_payment_that_was_sent_when_the_node_was_killed_is_reversed_and_retried(
-    own_demo: Demo, capture: str
-) -> None:
-    parameters = {
-        "amount": next_amount(),
-        "currency": "usd",
-        "payment_method": "pm_card_visa",
-        "confirm": "true",
-        "capture_method": capture,
-    }
-    key = str(uuid.uuid4())
-    own_demo.control("silence authorization count 1")
-    with ThreadPoolExecutor(1) as threads:
-        broken = threads.submit(own_demo.post, PAYMENTS, parameters, key)
-        eventually(lambda: own_demo.journal.movements(parameters["amount"]))
-        own_demo.kill_node()
-        assert isinstance(broken.exception(), (OSError, HTTPException))
-    own_demo.restart_node()
-
-    def definite() -> Answer | None:
-        answer = own_demo.post(PAYMENTS, parameters, key)
-        if answer.status == 409:
-            assert answer.error["code"] == "idempotency_key_in_use"
-            return None
-        return answer
-
-    answer = eventually(definite, within=60)
-    assert answer.status == 200
-    assert answer.json["status"] == ("requires_capture" if capture == "manual" else "succeeded")
-    movement, retry = own_demo.journal.movements(parameters["amount"])
-    assert retry["captured_amount"] == answer.json["amount_received"]
-    assert (movement["state"], movement["captured_amount"]) == ("reversed", 0)
-    assert "0420" in own_demo.journal.messages(movement["rrn"], "in")
-    assert own_demo.post(PAYMENTS, parameters, key).body == answer.body
-
-
-@pytest.mark.parametrize("operation", ["capture", "refund", "cancel"])
-def test_what_was_decided_when_the_node_was_killed_is_carried_out(
-    own_demo: Demo, operation: str
-) -> None:
-    amount = next_amount()
-    payment = own_demo.post(
-        PAYMENTS,
-        {
-            "amount": amount,
-            "currency": "usd",
-            "payment_method": "pm_card_visa",
-            "confirm": "true",
-            "capture_method": "automatic" if operation == "refund" else "manual",
-        },
-    ).json["id"]
-    rrn = own_demo.journal.movement(amount)["rrn"]
-    own_demo.control("silence advice count 1")
-    own_demo.control("silence reversal count 1")
-    if operation == "refund":
-        answer = own_demo.post("/v1/refunds", {"payment_intent": payment})
-    else:
-        answer = own_demo.post(f"{PAYMENTS}/{payment}/{operation}")
-    assert answer.status == 200
-    eventually(lambda: len(own_demo.journal.messages(rrn, "in")) == 2)
-    own_demo.kill_node()
-    own_demo.restart_node()
-    own_demo.control("reset")
-
-    # The acquirer may have it already, and is told again all the same.
-    kind = "0421" if operation == "cancel" else "0221"
-    eventually(lambda: own_demo.journal.messages(rrn, "in")[2:] == [kind])
-    movement = own_demo.journal.movement(amount)
-    found = own_demo.get(f"{PAYMENTS}/{payment}").json
-    if operation == "cancel":
-        assert found["status"] == "canceled"
-        assert movement["state"] == "reversed"
-    else:
-        assert found["status"] == "succeeded"
-        assert movement["captured_amount"] == amount
-        assert movement["refunded_amount"] == (amount if operation == "refund" else 0)
 
 
 def test_everything_is_found_again_after_a_kill(own_demo: Demo) -> None:

@@ -16,14 +16,24 @@ from support.waiting import eventually
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture
-def three(tmp_path: Path) -> Iterator[MadeCluster]:
-    cluster = MadeCluster(tmp_path, "eu-1@eu", "us-1@us", "ap-1@ap").start()
+def started(folder: Path) -> Iterator[MadeCluster]:
+    cluster = MadeCluster(folder, "eu-1@eu", "us-1@us", "ap-1@ap").start()
     try:
         yield cluster
         cluster.assert_reconciled()
     finally:
         cluster.stop()
+
+
+@pytest.fixture
+def three(tmp_path: Path) -> Iterator[MadeCluster]:
+    yield from started(tmp_path)
+
+
+@pytest.fixture(scope="module")
+def shared(module_path: Path) -> Iterator[MadeCluster]:
+    """For the tests that leave its members as they were."""
+    yield from started(module_path)
 
 
 def ids(cluster: MadeCluster, name: str) -> dict[str, int]:
@@ -235,37 +245,6 @@ def is_applied_everywhere(cluster: MadeCluster) -> bool:
     return all(one == applied[0] for one in applied)
 
 
-def test_a_drained_node_leads_nothing(three: MadeCluster) -> None:
-    admin = three.node_called("eu-1")["admin"]
-
-    def leaders() -> set[str | None]:
-        return {shard.get("leader") for shard in three.page("ap-1")["shards"]}
-
-    def strike() -> None:
-        done = run("cluster", "drain", "us-1", "--admin", admin)
-        assert done.returncode == 0, done.stderr
-        eventually(lambda: leaders() <= {"eu-1", "ap-1"}, within=30)
-
-    shoppers = while_shopping(three, three.names, strike)
-    assert shoppers.errors == []
-    assert run("cluster", "drain", "us-1", "--undo", "--admin", admin).returncode == 0
-    eventually(lambda: "us-1" in leaders(), within=30)
-
-
-def test_what_cannot_be_done_to_the_members_is_refused(three: MadeCluster) -> None:
-    admin = three.node_called("eu-1")["admin"]
-    for command in ("drain", "remove"):
-        done = run("cluster", command, "mars-1", "--admin", admin)
-        assert done.returncode == 64
-        assert "eu-1, us-1, ap-1" in done.stderr
-    done = run("cluster", "remove", "us-1", "--admin", admin)
-    assert done.returncode == 75
-    assert "its shards need 3 nodes" in done.stderr
-    done = run("cluster", "join", three.shop, "--node", "us-1@us=127.0.0.1:1")
-    assert done.returncode == 64
-    assert "nothing is overwritten" in done.stderr
-
-
 def test_whichever_node_is_asked_tells_the_truth_of_a_removal(three: MadeCluster) -> None:
     for place in ("x-1@eu", "x-2@us"):
         three.join(place)
@@ -289,57 +268,6 @@ def test_whichever_node_is_asked_tells_the_truth_of_a_removal(three: MadeCluster
         assert json.loads(done.stdout)["standing"] == "removed"
         assert three.processes.pop(gone).wait(START_SECONDS) == 70
     three.await_replicas(3)
-
-
-def test_draining_the_last_node_is_done_with_a_warning(three: MadeCluster) -> None:
-    admin = three.node_called("eu-1")["admin"]
-    for name in ("us-1", "ap-1"):
-        done = run("cluster", "drain", name, "--admin", admin)
-        assert done.returncode == 0, done.stderr
-        region = name.split("-")[0]
-        assert "warning: " in done.stderr
-        assert f"another region leads the links of {region}" in done.stderr
-        assert "warning" not in done.stdout
-    done = run("cluster", "drain", "eu-1", "--admin", admin, "--output", "json")
-    assert done.returncode == 0, done.stderr
-    report = json.loads(done.stdout)
-    assert (report["node"], report["standing"]) == ("eu-1", "draining")
-    assert "no node of the cluster is left that takes the lead" in report["warning"]
-    assert pay(three.clients()[0]).status == "succeeded"
-    for name in three.names:
-        done = run("cluster", "drain", name, "--undo", "--admin", admin, "--output", "json")
-        assert json.loads(done.stdout) == {"node": name, "standing": "active"}
-
-
-def test_a_node_with_another_authority_gets_nowhere(three: MadeCluster, tmp_path: Path) -> None:
-    """Its certificate says the right things, and another authority says so."""
-    (tmp_path / "other").mkdir()
-    other = MadeCluster(tmp_path / "other", "eu-1@eu", "us-1@us", "ap-1@ap")
-    name = three.join("us-2@us")
-    three.kill(name)
-    tls = three.shop / name / "tls"
-    shutil.rmtree(tls)
-    done = run("cluster", "join", other.shop, "--node", "us-2@us=127.0.0.1:1")
-    assert done.returncode == 0, done.stderr
-    shutil.copytree(other.shop / name / "tls", tls)
-    shutil.rmtree(three.shop / name / "data", ignore_errors=True)
-    three.start_node(name)
-    eventually(
-        lambda: "waiting for admission to the cluster" in three.log(name).split("joined")[-1]
-    )
-    three.kill(name)
-    assert pay(three.clients()[0]).status == "succeeded"
-
-
-def test_a_node_that_cannot_join_says_why(three: MadeCluster) -> None:
-    name = three.join("us-2@us")
-    three.kill(name)
-    shutil.rmtree(three.shop / name / "data", ignore_errors=True)
-    file = three.shop / name / "node.yaml"
-    file.write_text(file.read_text().replace("shards: 4", "shards: 8"))
-    done: subprocess.CompletedProcess[str] = run("node", "--config", file)
-    assert done.returncode == 78
-    assert "it has 4 shards" in done.stderr
 
 
 # Data on disks
@@ -415,3 +343,82 @@ def test_a_vault_with_another_key_is_kept_out_and_told_why(
     three.start_node(name)
     three.await_all_ready()
     assert pay(three.clients()[3]).status == "succeeded"
+
+
+# On one cluster
+
+
+def test_a_drained_node_leads_nothing(shared: MadeCluster) -> None:
+    admin = shared.node_called("eu-1")["admin"]
+
+    def leaders() -> set[str | None]:
+        return {shard.get("leader") for shard in shared.page("ap-1")["shards"]}
+
+    def strike() -> None:
+        done = run("cluster", "drain", "us-1", "--admin", admin)
+        assert done.returncode == 0, done.stderr
+        eventually(lambda: leaders() <= {"eu-1", "ap-1"}, within=30)
+
+    shoppers = while_shopping(shared, shared.names, strike)
+    assert shoppers.errors == []
+    assert run("cluster", "drain", "us-1", "--undo", "--admin", admin).returncode == 0
+    eventually(lambda: "us-1" in leaders(), within=30)
+
+
+def test_what_cannot_be_done_to_the_members_is_refused(shared: MadeCluster) -> None:
+    admin = shared.node_called("eu-1")["admin"]
+    for command in ("drain", "remove"):
+        done = run("cluster", command, "mars-1", "--admin", admin)
+        assert done.returncode == 64
+        assert "eu-1, us-1, ap-1" in done.stderr
+    done = run("cluster", "remove", "us-1", "--admin", admin)
+    assert done.returncode == 75
+    assert "its shards need 3 nodes" in done.stderr
+    done = run("cluster", "join", shared.shop, "--node", "us-1@us=127.0.0.1:1")
+    assert done.returncode == 64
+    assert "nothing is overwritten" in done.stderr
+
+
+def test_draining_the_last_node_is_done_with_a_warning(shared: MadeCluster) -> None:
+    admin = shared.node_called("eu-1")["admin"]
+    for name in ("us-1", "ap-1"):
+        done = run("cluster", "drain", name, "--admin", admin)
+        assert done.returncode == 0, done.stderr
+        region = name.split("-")[0]
+        assert "warning: " in done.stderr
+        assert f"another region leads the links of {region}" in done.stderr
+        assert "warning" not in done.stdout
+    done = run("cluster", "drain", "eu-1", "--admin", admin, "--output", "json")
+    assert done.returncode == 0, done.stderr
+    report = json.loads(done.stdout)
+    assert (report["node"], report["standing"]) == ("eu-1", "draining")
+    assert "no node of the cluster is left that takes the lead" in report["warning"]
+    assert pay(shared.clients()[0]).status == "succeeded"
+    for name in shared.names:
+        done = run("cluster", "drain", name, "--undo", "--admin", admin, "--output", "json")
+        assert json.loads(done.stdout) == {"node": name, "standing": "active"}
+
+
+def test_a_node_with_another_authority_gets_nowhere(shared: MadeCluster, tmp_path: Path) -> None:
+    """Its certificate says the right things, and another authority says so."""
+    (tmp_path / "other").mkdir()
+    other = MadeCluster(tmp_path / "other", "eu-1@eu", "us-1@us", "ap-1@ap")
+    name = shared.prepare("us-2@us")
+    tls = shared.shop / name / "tls"
+    shutil.rmtree(tls)
+    done = run("cluster", "join", other.shop, "--node", "us-2@us=127.0.0.1:1")
+    assert done.returncode == 0, done.stderr
+    shutil.copytree(other.shop / name / "tls", tls)
+    shared.start_node(name)
+    eventually(lambda: "waiting for admission to the cluster" in shared.log(name))
+    shared.kill(name)
+    assert pay(shared.clients()[0]).status == "succeeded"
+
+
+def test_a_node_that_cannot_join_says_why(shared: MadeCluster) -> None:
+    name = shared.prepare("us-3@us")
+    file = shared.shop / name / "node.yaml"
+    file.write_text(file.read_text().replace("shards: 4", "shards: 8"))
+    done: subprocess.CompletedProcess[str] = run("node", "--config", file)
+    assert done.returncode == 78
+    assert "it has 4 shards" in done.stderr

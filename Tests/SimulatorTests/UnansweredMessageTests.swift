@@ -32,6 +32,12 @@ extension ScriptedRun {
 
 /// What a merchant and a host see, message by message, when the host does not answer in time.
 @Suite struct UnansweredMessageTests {
+    @Test("a script's wrong expectation is a violation")
+    func wrongScript() throws {
+        let found = try ScriptedRun.play { try $0.require($0.post(intents, sale).status, 402) }
+        #expect(found.first?.contains("200, and not 402") == true)
+    }
+
     @Test(
         "a hold is reversed and declined, as is a sale on an idle link", arguments: [true, false])
     func authorization(isHold: Bool) throws {

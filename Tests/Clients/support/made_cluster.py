@@ -117,12 +117,17 @@ class MadeCluster(Endpoints):
 
     def join(self, place: str) -> str:
         """A further node, which is started; returns its name."""
+        name = self.prepare(place)
+        self.start_node(name)
+        return name
+
+    def prepare(self, place: str) -> str:
+        """The folder of a further node; returns its name."""
         node = self._node(place)
         name = place.split("@")[0]
         done = run("cluster", "join", self.shop, "--node", node)
         assert done.returncode == 0, done.stderr
         self._set_listeners(name)
-        self.start_node(name)
         return name
 
     def kill(self, *names: str) -> None:
