@@ -5,12 +5,6 @@ import Testing
 @Suite struct ActScenarioTests {
     @Test("the merchants get what the processors paid, whatever those do unasked", .tags(.long))
     func seeds() throws {
-        var seen: Set<String> = []
-        for seed in 3...20 as ClosedRange<UInt64> {
-            let verdict = try SimulatedChaos.verdict(.acts(seed: seed))
-            #expect(verdict.violations == [], "seed \(seed)")
-            seen.formUnion(verdict.counts.keys)
-        }
         let verbs = [
             "refund", "capture", "cancel", "expire", "dispute", "reverse-dispute", "dispute-again",
         ]
@@ -20,7 +14,7 @@ import Testing
                 "break_settled_elsewhere", "fault_notices_never", "fault_leader_killed",
                 "paid_to_merchant", "merchants_paid", "decision_outlived_its_leader",
             ]
-        #expect(paths.filter { !seen.contains($0) } == [])
+        try expectCases(paths, in: 3...40, least: 8) { .acts(seed: $0) }
     }
 
     @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {

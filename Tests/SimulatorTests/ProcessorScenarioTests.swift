@@ -7,35 +7,23 @@ import Testing
         "each payment is charged once at Stripe, Adyen or the acquirer, whatever breaks",
         .tags(.long))
     func seeds() throws {
-        var seen: Set<String> = []
-        for seed in 1...20 as ClosedRange<UInt64> {
-            let verdict = try SimulatedChaos.verdict(.processors(seed: seed))
-            #expect(verdict.violations == [], "seed \(seed)")
-            seen.formUnion(verdict.counts.keys)
-        }
         let paths = [
             "captured_at_stripe", "captured_at_adyen", "captured_at_acquirer", "fallback_declined",
             "fallback_notSent", "fallback_reversed", "challenge_passed_at_stripe",
             "challenge_passed_at_adyen", "challenge_closed", "unproven_close", "late_hold_closed",
         ]
-        #expect(paths.filter { !seen.contains($0) } == [])
+        try expectCases(paths, in: 2...40, least: 8) { .processors(seed: $0) }
     }
 
     @Test(
         "a rule pack binds each payment by its stamp, through restarts and soft declines",
         .tags(.long))
     func law() throws {
-        var seen: Set<String> = []
-        for seed in stride(from: 23, through: 138, by: 23) {
-            let verdict = try SimulatedChaos.verdict(.processors(seed: UInt64(seed)))
-            #expect(verdict.violations == [], "seed \(seed)")
-            seen.formUnion(verdict.counts.keys)
-        }
         let paths = [
             "rule_small", "rule_large", "rule_huge", "rule_home", "before_the_turn",
             "after_the_turn", "challenge_after_soft_decline",
         ]
-        #expect(paths.filter { !seen.contains($0) } == [])
+        try expectCases(paths, in: 1...12, least: 2) { .processors(seed: 23 * $0) }
     }
 
     @Test("a key that is reused after Sunny has forgotten it is a new payment at Adyen")
