@@ -79,6 +79,8 @@ def deployed(module_path: Path) -> Iterator[Site]:
 @pytest.fixture
 def shop(deployed: Site) -> Iterator[Site]:
     """Every test has to leave no rule and no undo behind."""
+    # The balancer takes some seconds to notice that a node is back.
+    deployed.run("until curl -s $SUNNY_API; do sleep 0.2; done")
     yield deployed
     left = deployed.rules()
     assert (left, deployed.run("sunny chaos undo")) == ("", "no fault is left\n")
@@ -214,6 +216,16 @@ def test_a_command_that_fails_or_hangs_ends_the_run(shop: Site, rest: str, words
     # Each `rm` has found its file.
     assert all(it["is_kept"] for it in verdict["promises"]), broken(verdict)
     assert not list(shop.folder.glob("eu-?"))
+
+
+def test_an_undo_that_fails_stays_due_and_a_fault_without_effect_is_named(shop: Site) -> None:
+    (shop.folder / "own.yaml").write_text("faults: {kill: {do: [touch, a], undo: [rm, b]}}")
+    shop.write("{fault: kill, target: node 1, at: 1ms, for: 200ms}")
+    said = shop.refusal(PLAY.replace("faults/systemd", "own").replace("-o json", ""))
+    (shop.folder / "b").touch()
+    assert "undone: kill of eu-1" in shop.run("sunny chaos undo")
+    for words in ("aborted: the undo of kill", "run sunny chaos undo", "had no effect", "exit 1"):
+        assert words in said
 
 
 def test_a_failed_live_payment_aborts_the_run(shop: Site) -> None:

@@ -8,6 +8,7 @@ from support.chaos import broken, play
 from support.demo import run
 
 POLICY = "\nrouting: {{strategy: ordered, rules: [{{name: all, links: [{}]}}]}}\n"
+DIALECT = "    mac_key: first\n    dialect: iso1993\n    insecure_plaintext: true\n"
 NODES = "nodes: [shop/eu-1/node.yaml, shop/us-1/node.yaml]"
 
 
@@ -23,7 +24,7 @@ def folder(module_path: Path) -> Path:
     )
     assert done.returncode == 0, done.stderr
     for file in module_path.glob("shop/*/node.yaml"):
-        text = file.read_text().replace("name: first\n", "name: first\n    dialect: iso1993\n")
+        text = file.read_text().replace("name: first\n", "name: first\n" + DIALECT)
         text = text.replace("\ncluster:\n", "\ncluster:\n  placements: [{shards: 2, home: us}]\n")
         text = re.sub(r"(?m)^  shards: .*\n", "", text)
         file.write_text(text + POLICY.format("second, first, sandbox"))

@@ -100,7 +100,7 @@ struct ChaosDeployedCommand: ParsableCommand {
                 .tryAgain, "an earlier run has left faults in force",
                 remedy: "end them first: sunny chaos undo")
         }
-        let cluster = try DeployedCluster(node)
+        let cluster = try DeployedCluster.onceHealthy(node)
         var plan = try scenarios.read(scenario, for: cluster.plan)
         if let seed { plan.seed = seed }
         try file.check(plan)

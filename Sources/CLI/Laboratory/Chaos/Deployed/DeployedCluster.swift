@@ -3,6 +3,7 @@ import Chaos
 import CommandKit
 import ConfigText
 import Environment
+import Glibc
 
 /// An operator's running cluster, as its admin ports show it before a run.
 struct DeployedCluster {
@@ -28,8 +29,19 @@ struct DeployedCluster {
         return cluster
     }
 
+    /// Waits for the 20 seconds in which leaderships and links move back after an earlier run.
+    static func onceHealthy(_ admin: AdminOption) throws(CommandFailure) -> DeployedCluster {
+        let end = ContinuousClock.now + .seconds(20)
+        while true {
+            do { return try DeployedCluster(admin) } catch {
+                guard error.status == .tryAgain, ContinuousClock.now < end else { throw error }
+                usleep(500_000)
+            }
+        }
+    }
+
     /// Only reads. Throws unless the cluster is healthy, and can take test payments.
-    init(_ admin: AdminOption) throws(CommandFailure) {
+    private init(_ admin: AdminOption) throws(CommandFailure) {
         let first = try admin.page()
         (name, allowsChaos) = (first.cluster, first.allowsChaos)
         nodes = try Self.nodes(of: first, at: admin.addresses())
