@@ -1,6 +1,7 @@
 """Processors that answer badly, or not at all: each case has its outcome, and no money moves twice.
 
-An unknown hold is closed after some seconds, so a kind's cases wait side by side, in one demo.
+The outcome of each single fault is checked in virtual time, by
+`Chaos/regressions/*-answers-badly.yaml`.
 """
 
 import json
@@ -31,12 +32,7 @@ pytestmark = pytest.mark.long
 # The promise is a minute.
 RESOLVED_SECONDS = 60
 
-# The processor has made the hold, and the gateway cannot know it.
-ACTED = ["502", "500", "cut", "endless", "disconnect after", "other-amount", "unknown-status"]
-# The request has not reached the processor.
-LOST = ["503", "disconnect before"]
-# The request acts after its close.
-STALLED = "stall"
+BAD_ANSWERS = ["502", "500", "503", "cut", "endless", "other-amount", "unknown-status"]
 
 Started = dict[tuple[str, str], tuple[int, Future[Answer]]]
 
@@ -101,11 +97,10 @@ def unknown(shop: ProcessorDemo) -> Iterator[Started]:
     """A sale for each kind and fault. Notices would tell the outcome, and are left out."""
     started: Started = {}
     with ThreadPoolExecutor(32) as threads:
-        for fault in [STALLED, "silence", *ACTED, *LOST]:
+        for fault in BAD_ANSWERS:
             for processor in map(shop.processor, KINDS):
-                delay = " 24000" if fault == STALLED else ""
                 processor.control("notices never authorization")
-                processor.control(f"{fault} authorization{delay} count 1")
+                processor.control(f"{fault} authorization count 1")
                 parameters = sale(FIRST[processor.kind])
                 answer = threads.submit(shop.post, "/v1/payment_intents", parameters)
                 started[processor.kind, fault] = (parameters["amount"], answer)
@@ -114,58 +109,6 @@ def unknown(shop: ProcessorDemo) -> Iterator[Started]:
                 # They keep the breakers closed.
                 assert pays(shop, processor) and pays(shop, processor)
         yield started
-
-
-@pytest.mark.parametrize("fault", ACTED)
-@pytest.mark.parametrize("kind", KINDS)
-def test_an_unknown_hold_is_closed_before_the_fallback(
-    shop: ProcessorDemo, unknown: Started, kind: str, fault: str
-) -> None:
-    amount, answer = unknown[kind, fault]
-    assert outcome(shop, answer.result())["status"] == "succeeded"
-    assert kinds(shop.processor(kind), amount) == ["hold", "cancel"]
-    await_kinds(shop.other(kind), amount, "hold", "capture")
-
-
-@pytest.mark.parametrize("kind", KINDS)
-def test_a_hold_without_an_answer_is_closed(
-    shop: ProcessorDemo, unknown: Started, kind: str
-) -> None:
-    amount, answer = unknown[kind, "silence"]
-    is_paid = outcome(shop, answer.result())["status"] == "succeeded"
-    assert kinds(shop.processor(kind), amount) == ["hold", "cancel"]
-    await_kinds(shop.other(kind), amount, *(["hold", "capture"] if is_paid else []))
-
-
-@pytest.mark.parametrize("fault", [*LOST, STALLED])
-def test_a_canceled_intent_proves_that_a_lost_request_never_acts(
-    shop: ProcessorDemo, unknown: Started, fault: str
-) -> None:
-    amount, answer = unknown["stripe", fault]
-    payment = outcome(shop, answer.result())
-    if fault == STALLED:
-        eventually(lambda: any(call.status == 400 for call in confirmations(shop)), within=30)
-    assert "hold" not in kinds(shop.processor("stripe"), amount)
-    # No fallback begins once the caller has its answer.
-    assert payment["status"] == "succeeded" or answer.result().json["status"] == "processing"
-    charged = ["hold", "capture"] if payment["status"] == "succeeded" else []
-    await_kinds(shop.other("stripe"), amount, *charged)
-
-
-def confirmations(shop: ProcessorDemo) -> list[Any]:
-    return [one for one in shop.processor("stripe").traffic() if one.target.endswith("/confirm")]
-
-
-@pytest.mark.parametrize("fault", [*LOST, STALLED])
-def test_a_close_that_finds_nothing_allows_no_fallback(
-    shop: ProcessorDemo, unknown: Started, fault: str
-) -> None:
-    amount, answer = unknown["adyen", fault]
-    payment = outcome(shop, answer.result())
-    assert payment["status"] == "requires_payment_method"
-    assert payment["last_payment_error"]["code"] == "processing_error"
-    await_kinds(shop.processor("adyen"), amount, *(["hold", "cancel"] if fault == STALLED else []))
-    assert kinds(shop.other("adyen"), amount) == []
 
 
 def test_an_approval_that_crosses_its_close_still_allows_the_fallback(shop: ProcessorDemo) -> None:
@@ -178,21 +121,6 @@ def test_an_approval_that_crosses_its_close_still_allows_the_fallback(shop: Proc
     await_kinds(shop.other("adyen"), parameters["amount"], "hold", "capture")
     failures = shop.get("/v1/events?type=payment_intent.payment_failed").json["data"]
     assert payment["id"] not in [event["data"]["object"]["id"] for event in failures]
-
-
-@pytest.mark.parametrize("fault", ["502", "500", "503", "cut", "disconnect after", "429"])
-def test_captures_and_refunds_are_repeated_and_act_once(
-    shop: ProcessorDemo, processor: Processor, fault: str
-) -> None:
-    processor.control(f"{fault} advice count 1")
-    payment = pay(shop.client, currency=ONLY[processor.kind])
-    charge = str(payment.latest_charge)
-    eventually(lambda: shop.client.v1.charges.retrieve(charge).balance_transaction)
-    processor.control(f"{fault} advice count 1")
-    refund = shop.client.v1.refunds.create({"payment_intent": payment.id, "amount": 900})
-    eventually(lambda: shop.client.v1.refunds.retrieve(refund.id).status == "succeeded")
-    assert processor.status("fault") == []
-    assert kinds(processor, payment.amount) == ["hold", "capture", "refund"]
 
 
 def trouble(shop: ProcessorDemo, processor: Processor) -> str | None:
