@@ -1,7 +1,10 @@
 extension WorkloadSpec {
     static let savedCards = WorkloadSpec(
         about: "this merchant and the next save cards at processors, and charge them in live mode",
-        options: [PlanOption("restores", .flag, "a restore loses the newest cards")],
+        options: [
+            PlanOption("restores", .flag, "a restore loses the newest cards"),
+            PlanOption("refunds", .flag, "a part of every payment is refunded"),
+        ],
         // Each card has an expiry of its own, and the years end with 2099.
         sizeMax: 16, weight: 5,
         refusal: { _, plan in

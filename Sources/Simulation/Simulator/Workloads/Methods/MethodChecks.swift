@@ -109,6 +109,7 @@ struct MethodChecks {
             for attempt in payment.attempts {
                 let kind = attempt.method.instrument.kind.name
                 if attempt.creditID != nil { names.append("paid_\(kind)_at_\(attempt.trace.link)") }
+                if isReturnedFirst(attempt) { names.append("debit_returned_first") }
                 if let failure = attempt.failure {
                     names.append(failure.reason == .attemptExpired ? "expired" : "failed")
                 }

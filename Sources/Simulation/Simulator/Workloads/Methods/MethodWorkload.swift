@@ -200,11 +200,14 @@ final class MethodWorkload: Workload {
                 if open.kind == .unproven, one.processors.contains(where: { $0.kind == .adyen }) {
                     // Adyen cannot be asked about a debit whose answer is lost.
                     cases.append("debit_unproven")
-                } else if open.kind == .state,
-                    one.payment.attempts.contains(where: checks.isReturnedFirst)
-                {
-                    cases.append("debit_returned_first")
-                } else {
+                    continue
+                }
+                let isReturnedFirst =
+                    open.kind == .state
+                    && one.payment.attempts.contains(where: checks.isReturnedFirst)
+                let isUndeducted =
+                    open.kind == .missingWithThem && one.causes.contains(.undeductedRefund)
+                if !isReturnedFirst, !isUndeducted {
                     found.append("P2 a break \(open.summary); \(one.story)")
                 }
             }

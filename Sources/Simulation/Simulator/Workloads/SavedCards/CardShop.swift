@@ -22,6 +22,7 @@ final class CardShop {
     private(set) var methods: [Method] = []
     private var orders: [CardOrder] = []
     private var requests: [(order: CardOrder, path: String, form: String, key: String)] = []
+    private let refundsAll: Bool
 
     static let plainNumber = "4242424242424242"
     /// Its issuer wants the payer for every payment.
@@ -42,6 +43,7 @@ final class CardShop {
         merchant = run.merchant(of: plan, offset: offset).id
         client = run.client(for: plan, offset: offset, isLive: true)
         tester = run.client(for: plan, offset: offset)
+        refundsAll = plan.options.flag("refunds")
         // An object may be erased, or lost by a restore.
         client.refusals += [404, 409]
         tester.refusals += [404]
@@ -229,7 +231,7 @@ final class CardShop {
         order.succeededAt = gateway.elapsed
         book.count("\(order.kind.rawValue)_succeeded")
         if order.steps.contains("confirm") { book.count("challenge_passed_after_refusal") }
-        guard order.amount > 0, let id = intent["id"]?.text, chance(1, in: 4) else {
+        guard order.amount > 0, let id = intent["id"]?.text, refundsAll || chance(1, in: 4) else {
             return
         }
         client.send("POST", "/v1/refunds", "payment_intent=\(id)&amount=500") { [self] in

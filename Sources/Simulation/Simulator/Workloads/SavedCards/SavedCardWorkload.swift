@@ -1,4 +1,5 @@
 import Chaos
+import Clearing
 import Links
 import MerchantAPI
 import Node
@@ -6,6 +7,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Treasury
 
 /// One or two live shops that take no card numbers, whose cards stay at Stripe and Adyen.
 ///
@@ -22,6 +24,7 @@ final class SavedCardWorkload: Workload {
     private var random: SeededRandom
     /// The kills that are left; each costs an election.
     private var killCount = 0
+    private var restoredOn: CivilDay?
     private var found: [String] = []
     private var world: World { run.world }
 
@@ -160,7 +163,7 @@ final class SavedCardWorkload: Workload {
 
     func didRestore() {
         if !book.isBlind { book.doubt(where: run.operations.mayHaveLost(answeredAt:)) }
-        book.isBlind = false
+        (book.isBlind, restoredOn) = (false, CivilDay(run.calendar.wallNow))
         book.count("restored")
         for shop in shops { shop.repeatLost() }
     }
@@ -214,6 +217,23 @@ final class SavedCardWorkload: Workload {
         return orders.filter {
             $0.steps.isDisjoint(with: ["success", "hold", "authentication_required"])
         }.map { "P1 card \($0.card.mark) does not pay: \($0.path ?? "") \($0.steps.sorted())" }
+    }
+
+    /// An account at Adyen without new rows has no report that could close its window of doubt, so
+    /// the operator does that after a week. Stripe's has to close by itself.
+    func attend(_ books: Books) throws -> [String] {
+        guard let restoredOn, run.calendar.wallNow >= restoredOn.advanced(by: 8).start else {
+            return []
+        }
+        let links = processors.filter { $0.kind == .adyen }.map(\.link.name)
+        for source in try run.operations.doubts()
+        where links.contains(BookSource(source)?.link ?? "") {
+            book.count("window_closed_by_operator")
+            _ = try run.desk.operate {
+                try await MoneyOperations($0).ask(.window(.close(source: source, .operator)))
+            }
+        }
+        return []
     }
 
     func violations(in books: Books) -> [String] {
