@@ -33,15 +33,22 @@ struct Books {
             others.processors.flatMap(JournaledPayment.all(at:))
             + JournaledPayment.all(atHost: snapshot.transactions, files: host, attempts: names)
         let attempts = Dictionary(grouping: journaled, by: \.attempt)
-        let breaks = Dictionary(grouping: snapshot.money.flatMap(\.breaks), by: \.subject)
+        let isRestored = run.operations.restoreCount > 0
+        let breaks = Dictionary(grouping: snapshot.money.flatMap(\.breaks)) {
+            names[$0.subject] ?? $0.subject
+        }
         let compared = snapshot.payments.map { payment in
-            PaymentComparison(
+            // A line that can be adopted has to be.
+            let early = payment.attempts.filter { isRestored && $0.arrangement == nil }
+                .flatMap { breaks[$0.trace.reference] ?? [] }
+                .filter { $0.kind == .missingWithUs && $0.line == nil }
+            return PaymentComparison(
                 payment: payment,
                 theirs: payment.attempts.flatMap { attempts[$0.trace.reference] ?? [] },
-                breaks: breaks["\(payment.id)"] ?? [],
+                breaks: early + (breaks["\(payment.id)"] ?? []),
                 processors: others.processors.filter { one in
                     payment.attempts.contains { $0.trace.link == one.link.name }
-                }, isRestored: run.operations.restoreCount > 0)
+                }, isRestored: isRestored)
         }
         return Books(
             snapshot: snapshot, compared: compared, journaled: journaled, host: host,

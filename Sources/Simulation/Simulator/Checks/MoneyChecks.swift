@@ -58,8 +58,8 @@ struct MoneyChecks {
     /// Breaks about no payment name the money of the sales that have never passed the gateway, and
     /// a merchant's account has none.
     private var strays: [String] {
-        let known = Set(books.payments.map { "\($0.id)" })
-        var rest = books.breaks.filter { !known.contains($0.subject) }
+        let known = Set(books.compared.flatMap(\.breaks))
+        var rest = books.breaks.filter { !known.contains($0) }
         var found: [String] = []
         for processor in run.counterparts.processors where processor.link.payee == .gateway {
             let name = processor.link.name

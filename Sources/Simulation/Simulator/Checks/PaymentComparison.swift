@@ -19,8 +19,8 @@ struct PaymentComparison {
         var net: Int64 { captured - refunded - disputed }
     }
 
-    /// The reasons for which a payment may differ from the journal, or have an open break. Each
-    /// follows from orders and acts, and none from a break.
+    /// The reasons for which a payment may differ from the journal, or have an open break. All
+    /// but the last follow from orders and acts, and not from a break.
     enum Cause: String {
         /// No batch has its money.
         case elsewhere = "settled_elsewhere"
@@ -39,6 +39,8 @@ struct PaymentComparison {
         case refusedSurplus = "surplus_refused"
         /// A bank's statement with a debit's return has overtaken the one with its credit.
         case returnedFirst = "debit_returned_first"
+        /// A host has told of a dispute or a returned refund before its lost payment was adopted.
+        case beforeAdoption = "told_before_adoption"
     }
 
     let payment: Payment
@@ -140,6 +142,7 @@ struct PaymentComparison {
             (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
+            (.beforeAdoption, breaks.contains { PaymentID($0.subject) == nil }),
         ]
         return all.filter(\.1).map(\.0)
     }
@@ -169,7 +172,7 @@ struct PaymentComparison {
     private var mayDiffer: Bool {
         let causes = causes
         if losesNotices, causes.contains(.elsewhere) { return true }
-        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed]
+        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .beforeAdoption]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
