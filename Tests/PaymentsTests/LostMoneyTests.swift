@@ -17,8 +17,10 @@ private struct Copy {
         PaymentClearing(payment, in: walk.context, window: WindowOfDoubt([doubt]))
     }
 
-    init(_ capture: CaptureMethod, answer: PaymentCommand? = nil) {
-        walk = Walk(capture).after(
+    init(_ capture: CaptureMethod, answer: PaymentCommand? = nil, offer: HoldOptions = .none) {
+        walk = Walk(capture)
+        walk.offer = offer
+        walk = walk.after(
             .confirm(method: nil),
             answer ?? .answered(.authorization(attempt: 0), Fixture.approval))
         (walk.now, walk.traces.next) = (Self.opening, 1000)
@@ -507,6 +509,20 @@ private struct Copy {
         try waiting.take(waiting.line(.capture, 1000, 20))
         #expect(canceled.payment.hasUnawaitedMoney(since: before.canceled, opening: Copy.opening))
         #expect(!waiting.payment.hasUnawaitedMoney(since: before.waiting, opening: Copy.opening))
+    }
+
+    @Test("a capture beyond its hold proves a lost increment", arguments: [false, true])
+    func lostIncrement(isCanceled: Bool) throws {
+        var copy = Copy(.manual, offer: HoldOptions(allowsIncrements: true))
+        var fixed = Copy(.manual)
+        if isCanceled {
+            try copy.order(.cancel(reason: nil))
+            try fixed.order(.cancel(reason: nil))
+        }
+        let line = copy.line(.capture, 1300, 20)
+        try copy.take(line)
+        #expect(copy.payment.amountReceived == 1300 && !copy.payment.hasUnfinishedWork)
+        #expect(throws: LineFault.self) { try fixed.take(line) }
     }
 
     @Test("a second capture of a lost hold is credited by an operator") func secondCapture() throws

@@ -67,7 +67,40 @@ extension PaymentClearing {
         }
         var next = self
         if isRefund { next.makeRoom(forRefund: amount) } else { next.reopen(attempt, for: amount) }
-        if (try? next.redo(line, as: trace, attempt)) != nil { self = next }
+        if (try? next.redo(line, as: trace, attempt)) != nil {
+            self = next
+        } else if !isRefund, next.raiseHold(for: amount, at: doubt.time(), fresh),
+            (try? next.redo(line, as: trace, attempt)) != nil
+        {
+            self = next
+        }
+    }
+
+    /// Adopts the increments that a capture beyond its hold proves, as one. No file shows them.
+    private mutating func raiseHold(for amount: Int64, at time: Timestamp, _ fresh: () -> UInt64)
+        -> Bool
+    {
+        guard let attempt = payment.attempts.last, let hold = attempt.hold,
+            case let missing = hold.captured + amount - hold.authorized, missing > 0,
+            let units = try? attempt.scale.units(of: missing),
+            let trace = Self.trace(nil, after: attempt.trace, at: time, fresh)
+        else { return false }
+        let movement = AcquirerRecord.Movement(
+            kind: .authorization, sequence: trace.sequence, amount: units, shard: trace.shard)
+        let sent = attempt.trace.assigned.map { [trace.sequence: $0] } ?? [:]
+        guard
+            let adoption = try? PaymentAdoption(
+                of: payment, to: record(of: movement, attempt), in: context.at(time), sent: sent)
+        else { return false }
+        for event in adoption.events { add(event) }
+        return true
+    }
+
+    private func record(of movement: AcquirerRecord.Movement, _ attempt: Attempt) -> AcquirerRecord
+    {
+        AcquirerRecord(
+            link: attempt.trace.link, reference: attempt.trace.reference, merchant: "",
+            maskedNumber: "", currency: payment.terms.amount.currency.number, movements: [movement])
     }
 
     private mutating func acknowledge(_ effect: Effect) {
@@ -101,7 +134,10 @@ extension PaymentClearing {
             let rival = RivalCapture(
                 of: attempt.number, in: payment, atAnyLink: true, orOffline: true)
         else { return }
-        for event in rival.reopening(for: amount, at: context.now) ?? [] { add(event) }
+        // A capture beyond the hold may follow a lost increment, or be an overcapture.
+        for event in rival.reopening(for: min(amount, rival.limit), at: context.now) ?? [] {
+            add(event)
+        }
     }
 
     private mutating func redo(_ line: ClearingLine, as trace: AcquirerTrace, _ attempt: Attempt)
@@ -110,14 +146,12 @@ extension PaymentClearing {
         let movement = AcquirerRecord.Movement(
             kind: line.kind == .refund ? .refund : .capture, sequence: trace.sequence,
             amount: line.amount, shard: trace.shard)
-        let record = AcquirerRecord(
-            link: trace.link, reference: attempt.trace.reference, merchant: "", maskedNumber: "",
-            currency: payment.terms.amount.currency.number, movements: [movement])
         var sent: [UInt64: AssignedTerminal] = [:]
         // A release takes the next sequence, and the hold's STAN, which no line names.
         (sent[trace.sequence], sent[trace.sequence + 1]) = (trace.assigned, attempt.trace.assigned)
         let adoption = try PaymentAdoption(
-            of: payment, to: record, in: context.at(trace.transmittedAt), sent: sent)
+            of: payment, to: record(of: movement, attempt), in: context.at(trace.transmittedAt),
+            sent: sent)
         guard adoption.payment.effects.count > payment.effects.count else {
             throw ClearingError("another message has its sequence")
         }

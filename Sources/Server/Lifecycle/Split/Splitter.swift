@@ -151,6 +151,7 @@ actor Splitter: LoopActor {
     private func clear(_ work: inout Work) async -> SplitInstance.Outcome {
         let (split, options) = (work.split, work.gateway.options)
         replica.stopNotingChanges(for: mark.term)
+        guard await archiveLayout(work) else { return .lostChanges }
         mark.number += 1
         guard await ask(.cleared(mark, []), work) == .receiving(mark), !isOver else {
             return .failed
@@ -169,6 +170,14 @@ actor Splitter: LoopActor {
         (work.copier, work.unsent) = (RowCopier(to: split.child, slots: split.range), [])
         replica.noteChanges(for: mark.term)
         return .done
+    }
+
+    /// The child's number will be in its references. A copy that is restored without the split has
+    /// no such shard, and could not adopt their charges. The archiver's rounds report a failure.
+    private func archiveLayout(_ work: Work) async -> Bool {
+        guard let archiver = shard.archiver else { return true }
+        guard shard.node.confirmedTopology.splits.contains(work.split) else { return false }
+        return (try? await archiver.ship(work.gateway)) != nil
     }
 
     /// The scan only finds the keys. Their rows are read right before they are sent, so that a

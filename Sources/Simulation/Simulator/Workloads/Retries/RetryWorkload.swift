@@ -81,9 +81,9 @@ final class RetryWorkload: Workload {
                 return []
             }
         }
-        poller.poll()
         for shop in shops + shops { shop.pay(by: nil) }
         try awaitShops()
+        try poller.start()
     }
 
     func play() throws {

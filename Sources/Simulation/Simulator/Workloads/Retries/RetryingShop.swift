@@ -198,7 +198,13 @@ final class EventPoller {
         client.refusals = []
     }
 
-    func poll() {
+    func start() throws {
+        let events = try client.list("/v1/events")
+        (seen, cursor) = (Set(events.map(Self.identity)), events.first?["id"]?.text)
+        poll()
+    }
+
+    private func poll() {
         let query = "limit=100" + (cursor.map { "&ending_before=\($0)" } ?? "")
         client.send("GET", "/v1/events", query) { [self] page in
             let events = page["data"]?.elements ?? []
