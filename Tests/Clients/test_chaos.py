@@ -107,6 +107,7 @@ def test_a_condition_that_never_comes_fails_the_run(tmp_path: Path) -> None:
         ("about: a\nexpect: b\nsteps:\n  - {fault: kil, target: leader, at: 1s, for: 1s}\n", 4),
         ("about: a\nexpect: b\nsteps:\n\t- {fault: kill}\n", 4),
         ("about: a\nexpects: b\n", 2),
+        ("about: a\nexpect: b\nsteps:\n  - {fault: acquirer-command, by: sing, at: 1s}\n", 4),
     ],
 )
 def test_a_mistake_is_refused_with_its_line(tmp_path: Path, text: str, line: int) -> None:

@@ -34,13 +34,16 @@ def test_mixed_seeds_keep_every_promise(tmp_path: Path) -> None:
 
 def test_a_failure_shrinks_to_a_file_that_fails_alike(tmp_path: Path) -> None:
     path, small = tmp_path / "mine.yaml", tmp_path / "small.yaml"
+    # The clients repeat the requests that the kill cuts off, wrongly with new keys.
     path.write_text(
         SMALL + "load: {rate: 0/s, duration: 5s, webhooks: false,\n"
-        "  workloads: [{kind: contention, size: 3, flaw: fresh-keys}]}\n"
-        "steps: [{fault: backup, at: 1s}, {fault: acquirer-twice, at: 2s, for: 1s}]\n"
+        "  workloads: [{kind: contention, size: 2, flaw: fresh-keys}]}\n"
+        "steps: [{fault: backup, at: 1s}, {fault: acquirer-slow, by: 3s, at: 0s, for: 4s},\n"
+        "  {fault: kill, target: node 1, at: 2s, for: 1s}]\n"
     )
     done = run("chaos", "shrink", path, "--to", small, timeout=600)
-    assert "shrunk to 0 steps" in done.stdout, done.stderr
+    assert done.returncode == 0, done.stderr
+    assert "backup" not in small.read_text()
     [verdict] = play(small)
     comment = small.read_text().splitlines()[0].removeprefix("# Failed with: ")
     assert any(" ".join(text.split()).startswith(comment) for text in broken(verdict))
@@ -56,7 +59,9 @@ def kill_children(parent: int) -> None:
 
 def test_a_plan_whose_process_dies_is_shrunk_too(tmp_path: Path) -> None:
     words = ["chaos", "search", "--seeds", "1..99", "--first", "--jobs", "1", "--to", tmp_path]
-    with subprocess.Popen([binary(), *words, "-o", "json"], stdout=subprocess.PIPE) as search:
+    with subprocess.Popen(
+        [f"{binary()}-lab", *words, "-o", "json"], stdout=subprocess.PIPE
+    ) as search:
         while search.poll() is None:
             kill_children(search.pid)
             with contextlib.suppress(subprocess.TimeoutExpired):
@@ -77,5 +82,5 @@ def test_each_seed_has_a_verdict_that_names_idle_workloads_and_stale_cases(tmp_p
     verdicts = play(path, "--seeds", "4..5")
     assert [verdict["seed"] for verdict in verdicts] == [4, 5]
     assert verdicts[1:] == play(path, "--seed", 5)
-    assert verdicts[0]["idle_workloads"] == ["subscriptions"]
+    assert verdicts[0]["idle_workloads"] == ["load.subscriptions"]
     assert broken(verdicts[0]) == ["the case miracle occurs: seen 0 times"]

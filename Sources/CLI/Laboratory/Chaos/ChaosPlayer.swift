@@ -85,6 +85,11 @@ struct ChaosPlayer: Sendable {
 
     /// Refuses a scenario that cannot be played here, before anything is started.
     private func check(_ scenario: ChaosScenario) throws(CommandFailure) {
+        if let (step, reason) = scenario.rejectedCommand {
+            throw CommandFailure(
+                .badConfiguration, reason, at: "\(scenario.path ?? scenario.name):\(step.line)",
+                remedy: "correct by; docs/reference/links/simulators.md lists the commands")
+        }
         for step in scenario.steps {
             guard let reason = foreign?.objection(to: step) else { continue }
             throw CommandFailure(

@@ -40,13 +40,15 @@ public struct PairTable: Encodable, Sendable {
     static func features(of plan: ChaosScenario, proved: [ChaosStep], idle: [String]) -> [String] {
         let load = plan.load
         let switches = [
-            ("customers", load.paymentsInTenSeconds > 0), ("webhooks", load.hasWebhooks),
+            ("customers", load.paymentsInTenSeconds > 0 && !idle.contains("load.rate")),
+            ("webhooks", load.hasWebhooks),
             ("subscriptions", load.subscriptionCount > 0), ("devices", load.deviceCount > 0),
             (permanent, proved.contains(where: \.isPermanent)),
             (bounds, plan.cluster.bounds != [:]),
         ]
-        var names = switches.filter { $1 && !idle.contains($0) }.map(\.0)
-        names += load.workloads.filter { !idle.contains($0.name) }.map(\.kind.rawValue)
+        var names = switches.filter { $1 && !idle.contains("load.\($0)") }.map(\.0)
+        let workloads = plan.impliedRetries.map { [$0] } ?? load.workloads
+        names += workloads.filter { !idle.contains($0.name) }.map(\.kind.rawValue)
         names += plan.cluster.acquirers.map(\.rawValue) + proved.map(\.fault.rawValue)
         let subjects = proved.filter { !$0.fault.isOperation }.map(\.fault.subject)
         names += groups.filter { subjects.contains($0.subject) }.map(\.name)
