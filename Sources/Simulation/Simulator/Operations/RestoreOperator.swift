@@ -104,7 +104,10 @@ final class RestoreOperator {
         guard let number = try gateway.acquirerJournal.merchantNumbers()[found.subject] else {
             return nil
         }
-        return gateway.merchants.first { $0.id.stem.text.hasPrefix(number) }?.id
+        let assigned = gateway.identities[found.source]?.merchants
+        return gateway.merchants.map(\.id).first {
+            assigned?[$0]?.merchantNumber == number || $0.stem.text.hasPrefix(number)
+        }
     }
 
     /// Whether one half of a double was a hold, and has expired since. Nothing is left to refund.
