@@ -51,7 +51,7 @@ def test_a_printed_random_scenario_is_the_same_run(tmp_path: Path) -> None:
     [verdict] = play(path)
     assert verdict["payments"] == drawn["payments"]
     assert verdict["duration_milliseconds"] // 1000 == drawn["virtual_seconds"]
-    assert play(path) == [verdict]
+    assert verdict["counts"] == drawn["counts"]
 
 
 def test_an_abort_condition_removes_every_fault(tmp_path: Path) -> None:

@@ -161,7 +161,7 @@ enum StepReader {
                 throw section.failure(
                     key, "\(fault.rawValue) needs none", remedy: "leave it out")
             }
-            return fault.subject == .acquirer ? .acquirer : .rest
+            return fault.subject == .acquirer && key == "target" ? .acquirer : .rest
         }
         if key == "from", !section.has(key) { return .rest }
         let target = try section.value(

@@ -34,6 +34,11 @@ extension PlanOutcome {
         if code == 0, let outcome = JSON.decode(Self.self, Array((lines.last ?? "").utf8)) {
             return outcome
         }
+        guard code != ExitStatus.badConfiguration.rawValue else {
+            throw CommandFailure(
+                .failed, "the written plan is refused: \(lines.first ?? "")", at: plan.name,
+                remedy: "report it as a bug of sunny chaos, with the seed or the file")
+        }
         guard code != Signals.status(of: SIGXCPU) else {
             let seconds = ChaosTrialCommand.secondsMax
             return PlanOutcome(failure: "the run had no end after \(seconds) s of CPU time")
