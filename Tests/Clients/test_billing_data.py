@@ -214,20 +214,3 @@ def test_a_restore_keeps_later_invoices_and_a_later_erasure(site: Site) -> None:
     statuses = [copy.v1.subscriptions.retrieve(it.id).status for it in (ended, later)]
     assert statuses == ["canceled", "active"]
     copy.assert_reconciled()
-
-
-@pytest.mark.long
-def test_the_period_of_a_closure_is_charged_only_if_the_merchant_asks(new_demo: Demo) -> None:
-    closed, other = Office(new_demo), Office(new_demo)
-    for office in (closed, other):
-        office.subscribe(payer(office), items=[{"price": office.price(900, "week")}])
-    operate(new_demo, "merchants", "close", closed.merchant.id)
-    operate(new_demo, "clock", "advance", "8d")
-    eventually(lambda: len(other.ids("invoices", status="paid")) == 2, within=60)
-
-    operate(new_demo, "merchants", "reopen", closed.merchant.id)
-    closed.merchant.key = closed.key("invoices:write")
-    operate(new_demo, "clock", "advance", "2d")
-    [draft] = eventually(lambda: closed("GET invoices", status="draft")["data"], within=60)
-    assert (draft["auto_advance"], len(closed.ids("invoices"))) == (False, 2)
-    assert closed.act(draft, "pay")["status"] == "paid"

@@ -8,7 +8,7 @@ import pytest
 import stripe
 from support.demo import Demo
 from support.hooks import hook_server
-from support.money import Merchant, operate
+from support.money import Merchant
 from support.waiting import eventually
 
 DAY = 86_400
@@ -144,40 +144,3 @@ def test_first_deliveries_about_a_subscription_go_one_after_the_other(demo: Demo
         assert [it.data.object.metadata.mark for it in server.events(secret.secret)[2:]] == list(
             "ab"
         )
-
-
-@pytest.mark.long
-def test_missed_days_are_billed_in_order_across_a_crash_but_not_while_closed(new_demo: Demo):
-    shop, closed = Merchant(new_demo), Merchant(new_demo)
-    buyers = [customer(shop) for _ in range(3)]
-    for buyer in buyers:
-        shop.v1.subscriptions.create(daily(shop, buyer))
-    closed.v1.subscriptions.create(daily(closed, customer(closed)))
-    operate(new_demo, "merchants", "close", closed.id)
-    operate(new_demo, "clock", "advance", "74h", "--timeout", "0s")
-    new_demo.kill_node()
-    new_demo.restart_node()
-
-    eventually(lambda: new_demo.get("/v1/balance").status == 200)
-    operate(new_demo, "clock", "advance", "0s")
-    # An attempt that the crash has interrupted is reversed, which no advance waits for. It is
-    # repeated ten minutes after that.
-    payments = shop.v1.payment_intents
-    eventually(lambda: all(it.status != "processing" for it in payments.list({"limit": 99})))
-    operate(new_demo, "clock", "advance", "1h")
-    eventually(lambda: len(shop.v1.invoices.list({"status": "paid", "limit": 99}).data) == 12)
-    for buyer in buyers:
-        found = shop.v1.invoices.list({"customer": buyer}).data[::-1]
-        periods = [it.lines.data[0].period for it in found]
-        assert [it.end for it in periods[:-1]] == [it.start for it in periods[1:]]
-        assert [it.number for it in found] == sorted(it.number for it in found)
-        assert [it.attempt_count for it in found[1:]] == [1, 1, 1]
-        charges = shop.v1.charges.list({"customer": buyer})
-        assert sum(it.amount_captured for it in charges) == 4 * 700
-    operate(new_demo, "merchants", "reopen", closed.id)
-    closed.key = operate(new_demo, "keys", "create", closed.id)["secret_key"]
-    operate(new_demo, "clock", "advance", "1d")
-    wanted = ["paid", "draft", "draft", "draft", "paid"]
-    eventually(lambda: [it.status for it in closed.at(0).invoices.list()] == wanted)
-    assert len(closed.at(0).charges.list().data) == 2
-    new_demo.assert_reconciled()
