@@ -12,6 +12,8 @@ struct BillingBooks: Sendable {
         let merchant: MerchantID
         /// Those with a handover count too, if `kinds` has handovers.
         var customers: Set<CustomerID> = []
+        /// Those that may have unfinished work.
+        var payments: [PaymentID] = []
         var kinds: [RecordKind] = []
         /// False for only the invoices that advance by themselves, which is cheap enough to poll.
         var isWhole = false
@@ -23,6 +25,8 @@ struct BillingBooks: Sendable {
     private(set) var further: [MerchantRecord] = []
     /// Of all the merchant's finalized invoices, in whole books.
     private(set) var numbers: [UInt64] = []
+    /// The customers' payments of the scope that have unfinished work, such as a capture.
+    private(set) var working: [PaymentID] = []
     /// By the test clock, just before the read.
     let time: Timestamp
 
@@ -75,6 +79,12 @@ struct BillingBooks: Sendable {
             }
             let again: Subscription? = await shard.replica.stored(one.id.stem)
             guard again?.version == one.version else { return nil }
+        }
+        for id in scope.payments where id.stem.slot == slot {
+            guard let payment = await shard.replica.payment(id), payment.hasUnfinishedWork,
+                payment.terms.details.customer.map(own.contains) == true
+            else { continue }
+            books.working.append(id)
         }
         return node.router.shards.shard(of: slot).host === shard.host ? books : nil
     }

@@ -12,6 +12,8 @@ struct BillingChecks {
     private var payments: [PaymentID: Payment] = [:]
     /// The charges of each period, and of each invoice for no period.
     private(set) var charges: [String: [JournaledPayment]] = [:]
+    /// The attempts whose hold has expired or whose capture has failed at a processor.
+    private var lapsed: Set<String?> = []
     private(set) var strays: [String] = []
     /// Whether cards were stopped, so that invoices are tried late or never.
     var hasStops = false
@@ -38,7 +40,10 @@ struct BillingChecks {
                 if isOwn { owed.insert(reference) }
             }
         }
-        for charge in money.journaled where charge.sum(.capture) + charge.sum(.credit) > 0 {
+        for one in money.journaled where one.count(.expiry) + one.count(.captureFailed) > 0 {
+            lapsed.insert(one.attempt)
+        }
+        for charge in money.journaled where charge.captured > 0 {
             let reference = charge.attempt ?? ""
             let first = office.witness.invoicesByAttempt[reference]
             guard let invoice = own[reference] ?? first, customers.contains(invoice.customer) else {
@@ -57,6 +62,15 @@ struct BillingChecks {
     }
 
     func isCharged(_ invoice: Invoice) -> Bool { charges[invoice.subject] != nil }
+
+    /// Whether its payment has lost its money at the processor, and its customer owes that again.
+    /// Only a step, or another workload's days, can bring that about.
+    func isOwedAgain(_ invoice: Invoice) -> Bool {
+        guard !office.isUndisturbed, invoice.paidAt != nil, !isCharged(invoice),
+            let last = payment(of: invoice)?.attempts.last, lapsed.contains(last.trace.reference)
+        else { return false }
+        return invoice.receipts.contains { $0.payment == invoice.payment && $0.amount == 0 }
+    }
 
     /// - Parameter settled: the books before the last cancellations, which end all collection.
     func violations(settled: BillingBooks?) -> [String] {
@@ -144,15 +158,13 @@ struct BillingChecks {
 
     /// An invoice is paid if, and only if, it was charged.
     private func moneyFault(of invoice: Invoice) -> String? {
-        if case .paid(_, let isOutOfBand) = invoice.status {
+        if case .paid(_, let isOutOfBand) = invoice.status, !isOwedAgain(invoice) {
             let needsCharge = isOutOfBand || invoice.amountDue > 0
             guard isCharged(invoice) == needsCharge else {
                 return "P2 \(invoice.id) is paid, and has \(needsCharge ? "no" : "a") charge"
             }
-            // Only a failed capture lets a customer owe a charge again.
             if let receipt = invoice.receipts.first(where: { $0.payment == invoice.payment }),
-                receipt.amount != invoice.amountPaid,
-                charges[invoice.subject]?.first?.count(.captureFailed) ?? 0 == 0
+                receipt.amount != invoice.amountPaid
             {
                 return "P2 \(invoice.id) was charged, and is owed again"
             }

@@ -75,11 +75,20 @@ final class BillingOffice {
     @discardableResult
     func rest() throws -> BillingBooks {
         var (last, open) = (BillingBooks?.none, String?.none)
+        let end = run.gateway.calmTime + .seconds(2)
         try run.desk.wait("billing", why: { open ?? "changes" }) {
             try awaitAnswers()
-            let books = try BillingBooks.read(scope, run)
+            var polled = scope
+            (polled.payments, witness.busy) = (witness.busy.sorted { $0.stem < $1.stem }, [])
+            let books = try BillingBooks.read(polled, run)
+            witness.busy.formUnion(books.working)
             defer { last = books }
             open = books.unfinished(isInDoubt: isInDoubt) ?? obstacle(books)
+            // A jump of days would let a hold expire under its capture. After other faults than
+            // the workload's own, only a day's records may end a payment's work.
+            if !witness.busy.isEmpty, isUndisturbed && !isInDoubt || run.gateway.calmTime < end {
+                open = open ?? "the work of \(books.working)"
+            }
             guard open == nil, !isUndisturbed || run.counterparts.isQuiet else { return false }
             return books.unfinished(isInDoubt: false) == nil || last?.invoices == books.invoices
         }

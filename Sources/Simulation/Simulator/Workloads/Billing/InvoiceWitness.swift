@@ -10,6 +10,8 @@ import Primitives
 final class InvoiceWitness: @unchecked Sendable {
     /// The renewals that a merchant's cancellation has made, and left to be collected.
     private(set) var missed: Set<InvoiceID> = []
+    /// The payments of invoices that have had a step. The reader removes those at rest.
+    var busy: Set<PaymentID> = []
     private var invoices: [PaymentID: Invoice] = [:]
     /// By the references of the attempts that were sent for them.
     private(set) var invoicesByAttempt: [String: Invoice] = [:]
@@ -37,7 +39,9 @@ final class InvoiceWitness: @unchecked Sendable {
                 missed.insert(one.id)
             }
         }
-        for case .payment(let scope, _, let steps) in events {
+        for case .payment(let scope, _, let steps) in events
+        where invoices[scope.payment] != nil {
+            busy.insert(scope.payment)
             for case .attemptStarted(let attempt) in steps
             where invoicesByAttempt[attempt.trace.reference] == nil {
                 invoicesByAttempt[attempt.trace.reference] = invoices[scope.payment]

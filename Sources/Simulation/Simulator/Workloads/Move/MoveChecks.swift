@@ -6,7 +6,7 @@ import WebWire
 /// The promises of a move, held to the invoices and balances of both sides.
 struct MoveChecks {
     let books: BillingBooks
-    let money: Books
+    let checks: BillingChecks
     let office: BillingOffice
     let stripe: WatchedStripe
     let shop: MovingShop
@@ -127,6 +127,7 @@ struct MoveChecks {
         }
         for invoice in books.invoices where invoice.customer.stem == stem {
             expected += invoice.finalization.map { $0.endingBalance - $0.startingBalance } ?? 0
+            if checks.isOwedAgain(invoice) { expected += invoice.amountDue }
         }
         let there = stripe.call("GET", "customers/\(foreign)")["balance"].integer
         return billing.balance == expected && there == (billing.isAtSource ? expected : 0)
@@ -135,9 +136,10 @@ struct MoveChecks {
     }
 
     private var chargeFaults: [String] {
-        let checks = BillingChecks(books, money, office)
-        let charged = checks.charges.values.joined().reduce(0) { $0 + $1.sum(.capture) }
-        let due = books.invoices.compactMap { $0.finalization?.amountDue }.reduce(0, +)
+        let charged = checks.charges.values.joined().reduce(0) { $0 + $1.captured }
+        let due = books.invoices.filter { !checks.isOwedAgain($0) }.compactMap {
+            $0.finalization?.amountDue
+        }.reduce(0, +)
         let unpaid = books.invoices.filter { $0.status == .open }
             .map { "; \($0.id) is open, and \($0.collection)" }
         return charged == due

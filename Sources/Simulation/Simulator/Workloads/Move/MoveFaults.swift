@@ -26,6 +26,8 @@ final class MoveFaults {
 
     /// The faults that are left for the present step.
     var count = 0
+    /// Keeps subscriptions behind.
+    var failsCharges = false
     private let plan: WorkloadPlan
     private let office: BillingOffice
     private let shop: MovingShop
@@ -76,6 +78,7 @@ final class MoveFaults {
     /// Draws a fault for a call that is about to act. A later kill meets the commits behind it.
     private func disturb(_ request: WebRequest) -> CallFault? {
         let object = request.path.split(separator: "/").last.map(String.init)
+        if failsCharges, request.path == "/v1/payment_intents" { return .rateLimited }
         if failsReads, request.method == "GET" {
             office.count("read_failed_after_event")
             return .keyRevoked

@@ -168,7 +168,8 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         for round in 0...12 {
             let books = try office.readAtRest(with: [.alias, .customer])
             let checks = MoveChecks(
-                books: books, money: try Books.read(run), office: office, stripe: stripe,
+                books: books, checks: BillingChecks(books, try Books.read(run), office),
+                office: office, stripe: stripe,
                 shop: shop, audit: audit)
             found = checks.violations
             if found.isEmpty || round == 12 {
@@ -195,8 +196,10 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         guard !held.isEmpty else { return }
         shop.unmarkCanceled(of: held.compactMap { $0["stripe_id"]?.text })
         office.count("markers_confirmed")
+        faults.failsCharges = faults.forces(.changeBehind)
+        defer { faults.failsCharges = false }
         try cutOver(percent: 100, adding: "&trust_markers=true") {}
-        if faults.forces(.changeBehind) { try shop.changeBehind() }
+        if faults.failsCharges { try shop.changeBehind() }
     }
 
     /// Performs a run. After a restore that may have lost it or the copy, both are repeated.

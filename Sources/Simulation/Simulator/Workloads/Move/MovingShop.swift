@@ -198,6 +198,7 @@ final class MovingShop {
             office.count("changed_behind")
             change(one, kind: 1)
         }
+        try office.awaitAnswers()
     }
 
     /// Returns the id of a subscription that Stripe has billed until now.
