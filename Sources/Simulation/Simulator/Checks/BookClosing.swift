@@ -23,6 +23,8 @@ struct BookClosing {
     /// After a restore, a window, a resent hold, a double's refund and its payout follow one
     /// another, with up to three rounds each.
     private static let roundCountMax = 16
+    /// Beyond the three weeks of a debit, and within the 30 days for which events are listed.
+    private static let jumpDayCountMax: Int64 = 25
     /// A live account is read within a minute of a node's start, and then each half hour.
     private static let liveReading = Duration.seconds(65)
 
@@ -98,7 +100,11 @@ struct BookClosing {
         let today = run.calendar.today
         var days: [CivilDay] = books.journaled.compactMap { $0.decidedAfter?.advanced(by: 2) }
         for one in books.compared where !one.payment.isLive {
-            if let end = one.payment.expires { days.append(CivilDay(end).advanced(by: 1)) }
+            // The window of doubt ends such a wait, and its deadline is only a placeholder.
+            let awaitsWindow = one.payment.waits.contains { $0.wait == .restore }
+            if let end = one.payment.expires, !awaitsWindow {
+                days.append(CivilDay(end).advanced(by: 1))
+            }
             for wait in one.unreportedWaits where isLate {
                 let usual = one.processors.last?.link.overdueDayCount ?? Wait.usualOverdueDayCount
                 let count = wait.wait == .settlement ? Int64(usual) : Wait.silentDayCount
@@ -112,7 +118,7 @@ struct BookClosing {
         if books.payouts.contains(where: { $0.status == .inTransit }) {
             days.append(today.advanced(by: 2))
         }
-        return max(1, (days.max() ?? today).number - today.number)
+        return min(Self.jumpDayCountMax, max(1, (days.max() ?? today).number - today.number))
     }
 
     /// Live mode has no test clock, so its days are costly, and pass only for money that differs.
