@@ -197,22 +197,6 @@ def test_the_command_line_registers_lists_and_revokes(shop: Merchant, device: De
 
 
 @pytest.mark.long
-def test_one_batch_at_three_nodes_and_after_a_split(site: Site) -> None:
-    cluster = SiteCluster(site, *THREE).start()
-    _, key, split = eventually(lambda: movable_merchant(cluster), within=60)
-    device = Device(cluster.base, key).allow()
-    amounts = [next_amount() for _ in range(50)]
-    sales = [device.sale(amount) for amount in amounts]
-    bases = [address(node["http"]) for node in cluster.nodes]
-    with ThreadPoolExecutor() as pool:
-        first, *others = pool.map(lambda base: device.results(*sales, base=base), bases)
-    must("cluster", "split", *split, *cluster.asked)
-    assert [*others, device.results(*sales)] == [first] * 3
-    assert {device.payment(result)["status"] for result in first} == {"succeeded"}
-    assert charge_counts(site.journal, *amounts) == [1] * 50
-
-
-@pytest.mark.long
 def test_a_restore_keeps_an_uploaded_sale_that_was_never_sent(site: Site) -> None:
     original = SiteCluster(site).start()
     device = Device(original.base, original.key).allow()

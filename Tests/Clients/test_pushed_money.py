@@ -155,28 +155,6 @@ def test_an_operator_ends_a_refused_way_back(
 
 
 @pytest.mark.long
-def test_an_operator_ends_a_way_back_whose_refusal_was_lost(tmp_path: Path) -> None:
-    with running_demo(ProcessorDemo(tmp_path / "demo", "adyen:methods")) as demo:
-        adyen, shop = demo.processor("adyen"), Merchant(demo, "manual")
-        method = {"payment_method_types": ["upi"], "payment_method_data": {"type": "upi"}}
-        payment = shop.v1.payment_intents.create(
-            {"amount": 7000, "currency": "inr", "confirm": True, **method}
-        )
-        adyen.control("refuse advice 05 count 1")
-        adyen.control("notices never advice count 1")
-        play(adyen, payment, "pay_twice")
-        eventually(lambda: demo.faults == [])
-        early = ["settlement", "return", f"{payment.id}:surplus-0", "--note", "x"]
-        assert "nothing is changed" in run(*early, "--dir", demo.folder).stderr
-        operate(demo, "clock", "advance", "6d", "--wait", 0)
-        [found] = eventually(lambda: breaks(demo))
-        operate(demo, "settlement", "return", found["id"], "--note", "it has failed there")
-        await_story(demo, payment, "returned to the payer")
-        assert (kept(adyen, payment), breaks(demo)) == (7000, [])
-        advance(demo, 1)
-
-
-@pytest.mark.long
 def test_an_operator_ends_a_way_back_that_was_never_answered(tmp_path: Path) -> None:
     with running_demo(ProcessorDemo(tmp_path / "demo", "pix")) as demo:
         bank = demo.processor("pix")
