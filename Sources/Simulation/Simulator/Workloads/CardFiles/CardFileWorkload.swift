@@ -36,6 +36,7 @@ final class CardFileWorkload: Workload {
     private var mapping: [[String]] { imported?.mapping ?? [] }
     /// Whether all of the merchant's objects come from this file.
     private var isAlone: Bool { run.isAlone(plan) && fileCount == 1 }
+    private var isUndisturbed: Bool { isAlone && run.scenario.steps.isEmpty }
 
     private static let rowsPerSize = 15
     private static let secret = "a card number of a file"
@@ -322,7 +323,7 @@ final class CardFileWorkload: Workload {
         var files: [[UInt8]] = []
         cards.killCount = plan.isAimed ? 2 : 0
         // A run that meets a fault costs its approval.
-        var triesLeft = run.scenario.steps.isEmpty && isAlone ? cards.killCount + 1 : .max
+        var triesLeft = isUndisturbed ? cards.killCount + 1 : .max
         try desk.wait("the export") {
             triesLeft -= 1
             try approve(member)
@@ -357,11 +358,21 @@ final class CardFileWorkload: Workload {
 
     private func pay(_ place: Int) throws {
         let (line, number) = (mapping[place], rows[place].number)
-        let answer = try ask(
-            "POST", "/v1/payment_intents",
-            "amount=\(6101 + 2 * place)&currency=usd&confirm=true&off_session=true"
-                + "&customer=\(line[Self.customer])&payment_method=\(line[Self.method])")
-        let outcome = answer["status"]?.text ?? answer["error"]?["code"]?.text ?? ""
+        var (outcome, path) = ("", "")
+        // The healing breaks connections, and other workloads may still restart the nodes.
+        try desk.wait("a payment", why: { outcome }) {
+            let answer =
+                try outcome == "processing"
+                ? ask("GET", path)
+                : ask(
+                    "POST", "/v1/payment_intents",
+                    "amount=\(6101 + 2 * place)&currency=usd&confirm=true&off_session=true"
+                        + "&customer=\(line[Self.customer])&payment_method=\(line[Self.method])")
+            let error = answer["error"] ?? answer["last_payment_error"]
+            outcome = (error?["code"] ?? answer["status"])?.text ?? ""
+            path = "/v1/payment_intents/" + (answer["id"]?.text ?? "")
+            return isUndisturbed || !["processing", "processing_error"].contains(outcome)
+        }
         cards.counts[outcome, default: 0] += 1
         guard outcome != (number == Self.declined ? "card_declined" : "succeeded") else { return }
         found.append("P1 the card of row \(line[0]) pays with '\(outcome)'")
