@@ -3,7 +3,6 @@
 import json
 import shutil
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -13,14 +12,13 @@ from support.amounts import next_amount
 from support.browser import visitor
 from support.console import join
 from support.console_pages import Tab
-from support.demo import Demo, address, run
+from support.demo import Demo, run
 from support.device import CARD, Device, encoded
 from support.journal import AcquirerJournal
 from support.money import Merchant, breaks, operate
 from support.processors import running_processor
-from support.site import THREE, Site, SiteCluster, must
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
-from test_business_restore import movable_merchant
 from test_processor_books import cluster_at
 from test_retention import age, keep, stop_files
 
