@@ -137,7 +137,7 @@ private enum PlayedWorld: String, CaseIterable {
             case .processors:
                 return try SimulatedChaos.verdict(.processors(seed: seed)).violations.first
             case .acts: return try SimulatedChaos.verdict(.acts(seed: seed)).violations.first
-            case .restore: return try RestoreScenario.run(seed: seed).violations.first
+            case .restore: return try SimulatedChaos.verdict(.restore(seed: seed)).violations.first
             case .explored:
                 // Every seed is the same; the third is the first that is played without a bug.
                 guard seed == 3 else { return nil }

@@ -99,8 +99,10 @@ final class Operations {
     /// Ends the breaks that restores have left, and returns the work that needs another round.
     func attend(_ books: Books) throws -> [String] {
         guard restoreCount > 0 else { return [] }
+        let open = try doubts()
+        try staff.attendToWindows(open)
         return try staff.endBreaks().map { "P3 no end of a restore's breaks: \($0)" }
-            + doubts().map { "P3 the window at \($0) stays open" }
+            + open.map { "P3 the window at \($0) stays open" }
     }
 
     /// Entries that count as archived, and are not. A restore's caller may have removed some.

@@ -1,8 +1,11 @@
 import Acquirer
 import Clearing
+import Gateway
+import Links
 import Node
 import Payments
 import Primitives
+import ProcessorHost
 import Processors
 import Treasury
 
@@ -18,6 +21,9 @@ final class RestoreOperator {
     /// The ids of the payments and payouts whose cancel a shop has seen succeed.
     var canceled: Set<String> = []
 
+    /// The day on which it has first seen each open window of test mode.
+    private var openSince: [String: CivilDay] = [:]
+
     init(_ run: SimulationRun) { self.run = run }
 
     /// The sources whose records have not passed the window.
@@ -29,6 +35,29 @@ final class RestoreOperator {
             open += all.filter(\.isOpen).map(\.source)
         }
         return open
+    }
+
+    /// Adyen makes no report for an account without new rows. Where a sale of another system can
+    /// bring one, the window still has to close by itself. Elsewhere it is closed after a week.
+    func attendToWindows(_ open: [String]) throws {
+        openSince = openSince.filter { open.contains($0.key) }
+        for name in open {
+            guard let source = BookSource(name),
+                let adyen = others.processors.first(where: { $0.link.name == source.link }),
+                adyen.kind == .adyen, !adyen.link.isLive
+            else { continue }
+            let (today, since) = (run.calendar.today, openSince[name] ?? run.calendar.today)
+            openSince[name] = since
+            guard today > since.advanced(by: ProcessorTerms.holdDayCount) else { continue }
+            if adyen.link.takesCardNumbers, adyen.credential?.merchant == source.merchant {
+                others.sellBesideGateway(at: adyen, 2_000_000, currency: "usd")
+            } else {
+                cases.append("window_closed_by_operator")
+                _ = try desk.operate {
+                    try await MoneyOperations($0).ask(.window(.close(source: name, .operator)))
+                }
+            }
+        }
     }
 
     /// Returns what it has done.
