@@ -136,7 +136,7 @@ final class EventChecks {
     private func deliveryFaults() throws -> [String] {
         var missing = listed[0].keys.filter { $0 > newestAtOpening ?? book.first ?? 0 }.sorted()
         try awaitDeliveries {
-            missing.removeAll { book.deliveries[$0] != nil }
+            missing.removeAll { book.bodies[listed[0][$0]?.id ?? ""] != nil }
             return missing.isEmpty
         }
         return book.faults.map { "P8 \($0)" }

@@ -3,12 +3,14 @@ import Primitives
 
 /// What a merchant's server was sent: whether anything is missing, doubled or untrue.
 package final class EventBook {
-    struct Told: Hashable {
+    struct Told {
+        let id: String
         let type: String
         /// The id of the payment, refund or other object.
         let object: String
 
         init(_ event: JSONText) {
+            id = event["id"]?.text ?? ""
             type = event["type"]?.text ?? ""
             object = event["data"]?["object"]?["id"]?.text ?? ""
         }
@@ -20,10 +22,13 @@ package final class EventBook {
         /// The number of the event before it; 0 for the first.
         let previous: UInt64
         let body: [UInt8]
-        var count = 1
     }
 
     private(set) var deliveries: [UInt64: Delivery] = [:]
+    /// By the events' ids.
+    private(set) var bodies: [String: [UInt8]] = [:]
+    /// Numbers that came under a second id, which only a restored copy may give them.
+    private var reused: [UInt64] = []
     private(set) var faults: [String] = []
     /// The `charge.refunded` in front of each canceled hold, which only older API versions get.
     private var skipped: Set<UInt64> = []
@@ -43,14 +48,15 @@ package final class EventBook {
     /// - Parameters:
     ///   - number: that of the message's header, as `previous`.
     package func receive(_ number: UInt64, _ previous: UInt64, _ body: [UInt8]) {
-        if let known = deliveries[number] {
-            deliveries[number]!.count += 1
-            if known.body != body { faults.append("event \(number) came with another body") }
+        guard deliveries[number]?.body != body else { return }
+        guard let json = JSONText(body), let type = json["type"]?.text, let id = json["id"]?.text,
+            EventID(id)?.number == number
+        else { return faults.append("event \(number) cannot be read") }
+        if let known = bodies.updateValue(body, forKey: id) {
+            if known != body { faults.append("event \(number) came with another body") }
             return
         }
-        guard let json = JSONText(body), let type = json["type"]?.text,
-            let id = json["id"]?.text.flatMap({ EventID($0) }), id.number == number
-        else { return faults.append("event \(number) cannot be read") }
+        if deliveries[number] != nil { reused.append(number) }
         deliveries[number] = Delivery(
             told: Told(json), previous: previous,
             body: body)
@@ -82,7 +88,7 @@ package final class EventBook {
     ///   - newest: the number of the merchant's newest event.
     ///   - payments: those that are newer than the server.
     package func violations(newest: UInt64, payments: [Payment]) -> [String] {
-        var found = faults.map { "P8 \($0)" }
+        var found = faults.map { "P8 \($0)" } + reused.map { "P8 two events have the number \($0)" }
         guard let first else { return found + ["P8 no event came"] }
         let missing = (first...max(first, newest)).filter(isMissing)
         if !missing.isEmpty { found.append("P8 events \(missing.prefix(5)) never came") }

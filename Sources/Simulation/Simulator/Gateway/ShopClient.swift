@@ -39,7 +39,7 @@ final class ShopClient {
         _ = try gateway.run(forCalm: .seconds(60)) { answer != nil }
         if answer?["object"] == nil {
             gateway.fail(
-                "P7 \(path) has no answer: \(answer?["error"]?["message"]?.text ?? "timeout")")
+                "P7 \(path) has no answer: \(answer?["error"]?["message"]?.text ?? "none in JSON")")
         }
         return answer ?? .null
     }
