@@ -1,7 +1,10 @@
 import Chaos
+import Clearing
 import Gateway
+import Node
 import Payments
 import Primitives
+import Treasury
 
 /// The routine of every workload with subscriptions: it waits for renewals, releases the invoices
 /// that a restore holds, and cancels all at the end so that the books can close.
@@ -120,6 +123,7 @@ final class BillingOffice {
             try BookClosing(run).passDay(isOpen && (2...3).contains(dayCount) ? 5 : 1)
             try rest()
             let money = try Books.read(run)
+            try clearReleased(in: money)
             _ = try run.operations.attend(money)
             let books = try readAll()
             let held = books.invoices.filter { $0.collection == .held }
@@ -128,6 +132,18 @@ final class BillingOffice {
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
             if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
+        }
+    }
+
+    /// A held invoice that is paid after all looks like the double of each unclaimed sale with its
+    /// amount. The merchant has compared them, and tells the operator to refund none.
+    private func clearReleased(in money: Books) throws {
+        for found in money.breaks where found.isOfTwoCharges {
+            let invoice = money.payments.first { $0.id == found.twin }?.terms.details.invoice
+            guard let invoice, released.contains(invoice) else { continue }
+            _ = try run.desk.operate {
+                try await MoneyOperations($0).ask(.resolve(id: found.id, note: "another period"))
+            }
         }
     }
 

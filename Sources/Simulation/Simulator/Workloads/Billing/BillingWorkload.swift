@@ -28,7 +28,6 @@ final class BillingWorkload: Workload {
     func open() throws { try shop.open() }
 
     func play() throws {
-        try cancelBehind()
         let late = (max(3, plan.size / 2)..<max(3, plan.size)).filter { _ in plan.isAimed }
         let restoreStep = office.client.pick(late)
         for step in 0..<plan.size {
@@ -45,7 +44,7 @@ final class BillingWorkload: Workload {
                     run.operations.orders.split(at: office.scope.merchant.stem.slot)
                 }
                 let fault = plan.isAimed ? RenewalFault.allCases[step % 3] : nil
-                try RenewalFault.live(under: fault, at: office)
+                try step == 0 ? cancelBehind() : RenewalFault.live(under: fault, at: office)
             }
             try office.closeWindow()
         }
@@ -76,11 +75,12 @@ final class BillingWorkload: Workload {
     /// The cancellations race the renewals. A dark link makes sure that they win.
     private func cancelBehind() throws {
         if plan.isAimed { run.injector.setDark(true) }
-        try run.calendar.pass(days: 4)
+        try run.calendar.pass(days: 9)
         shop.cancelQuitters()
         try office.awaitAnswers()
         if plan.isAimed { run.injector.setDark(false) }
         try office.rest()
+        try office.pass(days: 1)
     }
 
     private func stayDown() throws {

@@ -3,7 +3,7 @@ import Topology
 
 /// A fault that begins within the milliseconds in which due invoices are collected.
 enum RenewalFault: String, CaseIterable {
-    case crash, dark, partition
+    case dark, crash, partition
 
     /// Lets ten days pass, the first nine of them at once and under a fault, if there is one.
     static func live(under fault: Self?, at office: BillingOffice) throws {
