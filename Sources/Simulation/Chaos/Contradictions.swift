@@ -59,7 +59,9 @@ extension ChaosStep {
                 || other.fault.endsProcess,
             overlaps(other)
         else { return false }
-        if subject == .acquirer { return duration > .zero && messages == other.messages }
+        if subject == .acquirer {
+            return min(duration, other.duration) > .zero && messages == other.messages
+        }
         guard subject != .clients else { return true }
         guard let own = target.fixedNodes(in: cluster),
             let others = other.target.fixedNodes(in: cluster)
