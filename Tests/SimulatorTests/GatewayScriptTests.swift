@@ -10,6 +10,8 @@ import Testing
         var options = GatewayScenario.Options()
         options.nodeCount = nodeCount
         options.flaw = flaw
+        // Shrinking plays it dozens of times.
+        if flaw != nil { (options.paymentCount, options.faultDuration) = (6, .seconds(20)) }
         return options
     }
 
@@ -68,7 +70,7 @@ import Testing
     func freshKeys() throws {
         let options = options(flaw: .freshKeys)
         var shrunkCount = 0
-        for seed in 1...6 as ClosedRange<UInt64> where shrunkCount < 2 {
+        for seed in 1...20 as ClosedRange<UInt64> where shrunkCount < 2 {
             let verdict = try GatewayScenario.run(seed: seed, options: options)
             guard let violation = verdict.violations.first else { continue }
             let script = GatewayPreset(seed: seed, options).script
