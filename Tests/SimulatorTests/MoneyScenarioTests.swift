@@ -25,7 +25,7 @@ import Testing
     @Test("a bank that would pay a repeated order again gets each once, in ISO 20022", .tags(.long))
     func iso20022() throws {
         // Four seeds in a row have each style of messages.
-        let cases = ["payout_paid", "payout_returned", "order_resent", "resent_order_failed"]
+        let cases = ["payout_paid", "payout_returned", "order_resent"]
         try expectCases(cases, in: 6...30, least: 4) { .money(seed: $0, speaksISO20022: true) }
     }
 

@@ -303,6 +303,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         if hasBooks { await LateLines(treasury: self).book() }
         await WindowKeeper(treasury: self).review()
         await DoubleDesk(treasury: self).doChores()
+        await EarlyNotices(treasury: self).apply()
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }

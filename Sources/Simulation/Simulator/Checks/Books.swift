@@ -37,11 +37,17 @@ struct Books {
         let breaks = Dictionary(grouping: snapshot.money.flatMap(\.breaks)) {
             names[$0.subject] ?? $0.subject
         }
+        // Otherwise a host's early notice is applied after the adoption of its payment.
+        let keepsNotices =
+            run.folders.sources[0].mapping != nil || run.scenario.has(.upgrade)
+            || gateway.groups.count > gateway.shardCount
         let compared = snapshot.payments.map { payment in
             // A line that can be adopted has to be.
-            let early = payment.attempts.filter { isRestored && $0.arrangement == nil }
-                .flatMap { breaks[$0.trace.reference] ?? [] }
-                .filter { $0.kind == .missingWithUs && $0.line == nil }
+            let early = payment.attempts.filter {
+                isRestored && keepsNotices && $0.arrangement == nil
+            }
+            .flatMap { breaks[$0.trace.reference] ?? [] }
+            .filter { $0.kind == .missingWithUs && $0.line == nil }
             return PaymentComparison(
                 payment: payment,
                 theirs: payment.attempts.flatMap { attempts[$0.trace.reference] ?? [] },

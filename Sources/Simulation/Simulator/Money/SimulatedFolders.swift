@@ -16,6 +16,7 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private var folders: [Substring: [Substring: (revision: Int64, bytes: [UInt8])]] = [:]
     private var writeCount: Int64 = 0
     var isFaulty = true
+    var losesNextOrder = false
     /// Set before the start: the links that have folders in place of the acquirer.
     var otherSources: [ClearingSource]?
 
@@ -101,6 +102,10 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
 
     func write(_ bytes: [UInt8], to path: String) {
         let isOrder = path.hasPrefix("/bank/out/po_")
+        if isOrder, losesNextOrder {
+            losesNextOrder = false
+            return world.note("fault: \(path) is lost")
+        }
         guard isFaulty, isOrder || path.contains("/in/"), random.chance(1, in: 5) else {
             return put(bytes, path)
         }

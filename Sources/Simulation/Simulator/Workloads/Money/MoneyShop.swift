@@ -11,7 +11,7 @@ final class MoneyShop {
     private var isRestored = false
     private var roundCount = 0
 
-    private static let cards = [
+    var cards = [
         "visa", "visa", "visa", "bypassPending", "bypassPending", "createDispute",
         "createDisputeInquiry", "createMultipleDisputes", "createIssuerFraudRecord",
         "pendingRefund", "refundFail",
@@ -56,7 +56,7 @@ final class MoneyShop {
         let method = client.random.chance(1, in: 4) ? "manual" : "automatic"
         let body =
             "amount=\(amount)&currency=\(currency)&confirm=true&capture_method=\(method)"
-            + "&payment_method=pm_card_\(client.pick(Self.cards)!)"
+            + "&payment_method=pm_card_\(client.pick(cards)!)"
         client.send("POST", "/v1/payment_intents", body) { [self] payment in
             guard let id = payment["id"]?.text else { return }
             payments.append(id)

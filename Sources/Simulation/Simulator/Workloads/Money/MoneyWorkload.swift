@@ -26,10 +26,18 @@ final class MoneyWorkload: Workload {
         (self.plan, self.run, random) = (plan, run, run.random(for: plan))
         (shop, merchant) = (MoneyShop(run.client(for: plan)), run.merchant(of: plan).id)
         sanctions = plan.options.flag("sanctions") ? SanctionsWatch(merchant, run) : nil
+        if plan.options.flag("disputed") { shop.cards = ["createDispute", "createDisputeInquiry"] }
         if plan.isAimed { run.keepBackups() }
     }
 
-    func open() throws { try sanctions?.begin() }
+    func open() throws {
+        try sanctions?.begin()
+        guard plan.options.flag("lost_order") else { return }
+        changeAccount()
+        try world.run(for: .seconds(1))
+        try BookClosing(run).passDay(BankAccount.waitingDayCount)
+        run.folders.losesNextOrder = true
+    }
 
     func play() throws {
         if plan.isAimed { (run.folders.isFaulty, run.archive.isFaulty) = (true, true) }
@@ -64,6 +72,9 @@ final class MoneyWorkload: Workload {
         counts["sale_decided_by_file"] = own.count {
             $0.effects.contains { if case .withdrawn = $0.state { true } else { false } }
         }
+        counts["adopted_and_disputed"] = books.payments.count {
+            $0.isAdopted && !$0.disputes.isEmpty
+        }
         counts["payout_waited_for_list"] = sanctions?.waitedCount
         found += try shop.violations()
         guard plan.isAimed else { return found }
@@ -94,7 +105,10 @@ final class MoneyWorkload: Workload {
     /// To one whose bank returns payouts, is late or silent, or answers twice.
     private func changeAccount() {
         let numbers = ["000111111116"] + (1...4).map { "00099999999\($0)" }
-        let number = "110000000/" + numbers.randomElement(using: &random)!
+        let number =
+            "110000000/"
+            + (plan.options.flag("lost_order")
+                ? numbers[0] : numbers.randomElement(using: &random)!)
         let payouts = PayoutPlan(owner: MerchantMode(merchant: merchant, isLive: false))
         run.desk.begin {
             _ = try await MoneyOperations($0).change(
