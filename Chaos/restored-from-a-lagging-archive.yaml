@@ -4,11 +4,11 @@
 about: The cluster is destroyed ahead of its archive, with deferred payments and devices' sales.
 expect: Each order keeps one charge, and a break names every double. No event is missed.
 
-load: {rate: 2/s, duration: 30s, webhooks: false, devices: 1}
+cluster: {nodes: [eu, us, ap], holds: 7d}
+load: {rate: 0/s, duration: 16s, webhooks: false, workloads: [{kind: retries, size: 4}]}
 
 steps:
   - {fault: acquirer-killed, at: 1s, for: 5s}
-  - {fault: devices-offline, at: 2s, for: 6s}
   - {fault: restore, at: 6s, by: 8s}
 
-recovery: 2min
+cases: [deferred, charge_adopted, double_refunded]

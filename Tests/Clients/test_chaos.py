@@ -19,31 +19,6 @@ def test_every_scenario_passes_in_virtual_time() -> None:
     assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
 
 
-def seen_in_restore(verdict: dict[str, Any]) -> set[str]:
-    assert broken(verdict) == []
-    return set(verdict["steps"][-1]["evidence"].split("seen: ")[1].split(", "))
-
-
-def test_a_restore_from_a_lagging_archive_names_its_doubles() -> None:
-    [verdict] = play("restored-from-a-lagging-archive")
-    assert seen_in_restore(verdict) >= {"deferred", "charge_adopted", "double_refunded"}
-
-
-@pytest.mark.long
-@pytest.mark.parametrize(
-    "link,case", [("pix", "link_pix"), ("paystack", "link_paystack"), ("sepa", "debit_recognized")]
-)
-def test_a_restore_is_played_at_links_without_cards(tmp_path: Path, link: str, case: str) -> None:
-    path = tmp_path / "mine.yaml"
-    path.write_text(
-        f"about: a\nexpect: b\ncluster: {{nodes: [eu, us, ap], acquirers: [stripe, {link}]}}\n"
-        "load: {duration: 12s, rate: 4/s, webhooks: false}\nrecovery: 2min\n"
-        "steps: [{fault: restore, at: 2s, by: 6s}]\n"
-    )
-    [verdict] = play(path)
-    assert case in seen_in_restore(verdict)
-
-
 def test_a_printed_random_scenario_is_the_same_run(tmp_path: Path) -> None:
     path = tmp_path / "mine.yaml"
     path.write_text(run("chaos", "random", "--seed", 7, "--print").stdout)

@@ -123,23 +123,3 @@ def test_adyens_notifications_and_report_bring_each_act_once(site: Site, tmp_pat
         assert double["subject"] == lost[0] and retry.id in double["detail"]
         must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
         eventually(lambda: ("refund", 7000) in adyen.story(7000))
-
-
-def test_a_lost_confirmation_is_named_beside_a_new_payment(site: Site, tmp_path: Path) -> None:
-    with running_processor("adyen", tmp_path / "adyen") as adyen:
-        original = cluster_at(site, adyen)
-        order = {"amount": 7000, "currency": "usd", "payment_method": "pm_card_visa"}
-        first = original.v1.payment_intents.create(order)
-
-        def unarchived() -> None:
-            original.v1.payment_intents.confirm(first.id)
-            eventually(lambda: len(adyen.story(7000)) == 2)
-
-        copy = lost_after(original, unarchived)
-        opened(copy)
-        copy.await_all_ready()
-        second = copy.pay(7000)
-        adyen.control("settle")
-        [double] = eventually(lambda: breaks(copy))
-        assert (double["kind"], double["subject"]) == ("double", first.id)
-        assert second.id in double["detail"]

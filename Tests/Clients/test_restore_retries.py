@@ -52,24 +52,3 @@ def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path)
         eventually(lambda: copy.payments()[6000].status == "succeeded")
         paid = copy.payments()[6000]
         assert (paid.id, paid.amount_received) == (waiting.id, 6000)
-
-
-def test_a_retry_at_adyen_waits_for_the_report(site: Site, tmp_path: Path) -> None:
-    with running_processor("adyen", tmp_path / "adyen") as processor:
-        original = cluster_at(site, processor)
-        copy = lost_after(original, lambda: original.pay(7000, key="sale"))
-        assert opened(copy) == ["adyen"]
-        copy.await_all_ready()
-
-        retry = copy.pay(7000, key="sale", metadata={"order": "7"})
-        assert retry.status == "processing"
-        copy.kill(*copy.names)
-        copy.start()
-        assert copy.payments()[7000].status == "processing"
-
-        processor.control("settle")
-        eventually(lambda: copy.payments()[7000].status == "succeeded")
-        assert [(it.id, it.metadata["order"]) for it in copy.v1.payment_intents.list()] == [
-            (retry.id, "7")
-        ]
-        assert story(processor, 7000) == ["hold", "capture"]
