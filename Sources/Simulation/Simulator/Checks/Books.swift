@@ -1,7 +1,9 @@
 import Acquirer
 import BackOffice
+import Chaos
 import Clearing
 import Dialects
+import Gateway
 import ISO8583
 import ISO8583Connector
 import Links
