@@ -54,11 +54,19 @@ package final class ChaosSubscribers {
         let card =
             "payment_method=pm_card_visa&invoice_settings[default_payment_method]=pm_card_visa"
         send("POST", "/v1/customers", card, key: "customer-\(number)") { [self] customer in
-            let form = "customer=\(customer["id"]?.text ?? "")&\(item)&trial_end=\(start)"
-            send("POST", "/v1/subscriptions", form, key: "subscription-\(number)") { [self] _ in
-                customers.append(customer["id"]?.text ?? "")
-                enrollNext(item, from: start)
+            subscribe(customer["id"]?.text ?? "", to: item, from: start)
+        }
+    }
+
+    private func subscribe(_ customer: String, to item: String, from start: Int64) {
+        let form = "customer=\(customer)&\(item)&trial_end=\(start)"
+        send("POST", "/v1/subscriptions", form, key: "\(customer)-\(start)") { [self] answer in
+            // Another workload has moved the test clock past that time.
+            guard answer["error"] == nil else {
+                return subscribe(customer, to: item, from: start + 86_400)
             }
+            customers.append(customer)
+            enrollNext(item, from: start)
         }
     }
 
@@ -146,7 +154,7 @@ package final class ChaosSubscribers {
         }
     }
 
-    /// To any node, until it succeeds. A refusal ends the run.
+    /// To any node, until it succeeds. A refusal ends the run, except that of a trial's end.
     private func send(
         _ method: String, _ path: String, _ form: String, key: String?,
         _ answered: @escaping (JSONText) -> Void
@@ -165,7 +173,9 @@ package final class ChaosSubscribers {
                     send(method, path, form, key: key, answered)
                 }
             }
-            guard response.status == 200, let body = JSONText(response.body) else {
+            guard let body = JSONText(response.body),
+                response.status == 200 || body["error"]?["param"]?.text == "trial_end"
+            else {
                 let text = String(decoding: response.body.prefix(400), as: UTF8.self)
                 return front.fail("P1 \(path) was answered \(response.status): \(text)")
             }

@@ -42,9 +42,10 @@ final class RefusedPayers {
     private var payers: [Payer] = []
     private var recoveries: [(path: String, form: String)] = []
 
+    /// No other workload pays with these, as a stop holds for all customers of a merchant.
     private static let cards: [(way: Way, name: String?)] = [
-        (.lift, "visa_debit"), (.consent, "mastercard"), (.newDefault, "amex"),
-        (.keptCard, "discover"), (.unkeptCard, "jcb"), (.returnedDebit, nil),
+        (.lift, "diners"), (.consent, "mastercard_debit"), (.newDefault, "unionpay"),
+        (.keptCard, "mastercard_prepaid"), (.unkeptCard, "jcb"), (.returnedDebit, nil),
     ]
     private static let cardForm =
         "card[number]=4242424242424242&card[cvc]=123&expiry=12/40&name=Ada&email=ada@shop.example"
