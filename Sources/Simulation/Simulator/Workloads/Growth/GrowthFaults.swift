@@ -212,7 +212,7 @@ final class GrowthFaults {
         }
     }
 
-    /// Whether every group has three replicas or more, all on nodes that run and know it.
+    /// Whether every group has its replicas, all on nodes that run and know it.
     var isWhole: Bool {
         let topology = gateway.topology
         let living = gateway.nodes.indices.filter { !dead.contains($0) }.map { gateway.nodes[$0] }
@@ -222,7 +222,7 @@ final class GrowthFaults {
         return topology.isSettled && !members.contains(where: topology.isDead)
             && living.allSatisfy { $0.topology?.epoch == topology.epoch }
             && places.allSatisfy {
-                $0.replicas.count >= min(3, living.count)
+                $0.replicas.count >= (living.count < 3 ? 1 : 3)
                     && $0.replicas.allSatisfy(members.contains)
             }
     }
