@@ -92,6 +92,16 @@ public struct LostPayment: Sendable {
             (clearing, events) = (PaymentClearing(Payment(new), in: context), started)
             (creation, method, namesake) = (new, new.method, own?.id)
         }
+        // A resumed attempt is not decided, so it takes the rate that a confirmation would get.
+        if context.converter != nil, clearing.payment.conversion == nil {
+            var (traces, trial) = (TraceAllocator(shard: 0, next: 0), clearing.payment)
+            let decision = Payment(new).decide(.confirm(method: nil), in: context, traces: &traces)
+            if case .quoted(let quote)? = try? decision.get().first,
+                (try? trial.evolve(.quoted(quote))) != nil
+            {
+                clearing.add(.quoted(quote))
+            }
+        }
         for event in events { clearing.add(event) }
     }
 

@@ -117,6 +117,14 @@ package actor CardFileDesk: LoopActor {
 
     private func requireVersion() throws(RunFault) {
         guard !cluster.version.supports(.moving) else { return }
+        // After a start, the own replica of the meta group may not have the version yet.
+        let topology = cluster.confirmedTopology
+        guard topology.isFounded, topology.holdsVersion || cluster.obstacle(to: .moving) != nil
+        else {
+            throw RunFault(
+                .unavailable, "this node does not know the cluster's version yet",
+                remedy: "try again in a moment")
+        }
         throw RunFault(
             .refused, "card files need version 24 of the cluster",
             remedy: "upgrade all nodes, and see sunny cluster version")
