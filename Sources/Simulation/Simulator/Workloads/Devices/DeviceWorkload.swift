@@ -15,6 +15,7 @@ final class DeviceWorkload: Workload {
     private var faults: Set<ChaosFault> = []
     /// Whether a clock has jumped while a sale was waiting.
     private var haveClocksJumped = false
+    private var adoptedCount = 0
 
     private static let salesPerSize = 5
     /// Enough for a host's quiet period, and the backoff of five attempts.
@@ -40,7 +41,8 @@ final class DeviceWorkload: Workload {
 
     var counts: [String: Int] {
         [
-            "sale": soldCount, "charged_sale": devices.reduce(0) { $0 + $1.chargedCount },
+            "sale": soldCount, "sale_adopted": adoptedCount,
+            "charged_sale": devices.reduce(0) { $0 + $1.chargedCount },
             "full_batch_twice": devices.reduce(0) { $0 + $1.fullTwiceCount },
         ].filter { $0.value > 0 }
     }
@@ -108,6 +110,7 @@ final class DeviceWorkload: Workload {
             $0.merchant == merchant && $0.amountReceived > $0.amountRefunded
         }
         let adopted = Set(charges.filter(\.isAdopted).map(\.amountReceived))
+        adoptedCount = devices.flatMap(\.uncharged).count { adopted.contains($0.amount) }
         let doubles = charges.filter {
             $0.offline?.device != nil && !$0.isAdopted && adopted.contains($0.amountReceived)
         }
@@ -121,6 +124,16 @@ final class DeviceWorkload: Workload {
     private func isExcused(_ sale: SimulatedDevice.Uncharged, _ books: Books) -> Bool {
         let ages = [SaleRefusal.clockWrong, .tooOld].map(\.rawValue) + ["offline_payment_expired"]
         if ages.contains(sale.reason) { return haveClocksJumped }
+        let own = books.compared.first {
+            $0.payment.merchant == merchant && $0.payment.offline?.device != nil
+                && $0.payment.terms.amount.minorUnits == sale.amount
+        }
+        if own?.causes.contains(.failedCapture) == true, run.scenario.has(.acquirerRefusing) {
+            return true
+        }
+        // A sale has five attempts, which only faults that do not end with time can use up.
+        let persists = run.scenario.steps.contains { $0.isPermanent || $0.count != nil }
+        if persists, own?.payment.attempts.count ?? 0 >= 5 { return true }
         let told = run.counterparts.processors.flatMap(\.told)
         return SaleRefusal(rawValue: sale.reason) == nil
             && (run.scenario.has(.acquirerDeclining) || told.contains { $0.hasPrefix("decline") })
