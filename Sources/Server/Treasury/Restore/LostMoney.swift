@@ -233,10 +233,17 @@ struct LostMoney {
         let fresh = freshTrace(at: link, as: identity)
         let madeUp = identity == nil ? name?.ownReference : nil
         let reference = assignsReferences(link) ? madeUp ?? fresh.reference : line.reference
+        // A line's terminal is padded with zeros, and the host knows only the assigned spelling.
+        let terminal = name.map { name in
+            identity?.terminals.first {
+                $0.withoutLeadingZeros == name.terminal.withoutLeadingZeros
+            }
+                ?? name.terminal
+        }
         let assigned = fresh.assigned.map {
             AssignedTerminal(
                 merchantNumber: $0.merchantNumber, category: $0.category,
-                terminal: name?.terminal ?? $0.terminal, stan: name?.stan ?? $0.stan)
+                terminal: terminal ?? $0.terminal, stan: name?.stan ?? $0.stan)
         }
         let trace = AcquirerTrace(
             link: link, shard: AcquirerTrace.shard(ofReference: reference) ?? 0,

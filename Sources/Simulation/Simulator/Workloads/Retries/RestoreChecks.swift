@@ -46,7 +46,9 @@ struct RestoreChecks {
     private func fault(of order: OrderBook.Order) -> String? {
         let payments = payments(of: order)
         // A payer may pay a code that the bank has closed unpaid, and rightly gets that back.
-        let closed = payments.filter { $0.theirs.contains { $0.count(.cancel) > 0 } }
+        let closed = payments.filter {
+            $0.theirs.contains { $0.count(.cancel) + $0.count(.expiry) > 0 }
+        }
         let late =
             closed.flatMap(\.payment.surpluses).map(\.credit.id)
             + closed.filter(\.isReturnedCredit).flatMap(\.theirs).map(\.id)
