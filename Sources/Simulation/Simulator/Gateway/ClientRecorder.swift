@@ -44,7 +44,9 @@ struct ClientRequest {
 package final class ClientRecorder {
     private let world: any GatewayFront
     let secretKey: String
-    package private(set) var history = PaymentHistory()
+    private var recorded = PaymentHistory()
+    package var history: PaymentHistory { revisions?.untouched(recorded) ?? recorded }
+    var revisions: Revisions? { (world as? GatewayWorld)?.revisions }
     package private(set) var subjects: [PaymentSubject] = []
     private var places: [String: Int] = [:]
     private var firstAnswers: [String: [UInt8]] = [:]
@@ -79,7 +81,7 @@ package final class ClientRecorder {
         guard !isClosed else { return [] }
         let payments = request.question == .list ? subjects.map(\.name) : [request.payment]
         return payments.map {
-            history.begin(client: client, payment: $0, request.question, at: now)
+            recorded.begin(client: client, payment: $0, request.question, at: now)
         }
     }
 
@@ -93,7 +95,7 @@ package final class ClientRecorder {
         guard let output = PaymentModel.Output(request.question, response.status, json) else {
             return nil
         }
-        if let place = places.first { history.end(place, output, at: now) }
+        if let place = places.first { recorded.end(place, output, at: now) }
         note(output, of: request.payment)
         if let key = request.key {
             if firstAnswers[key] == nil { answered.append(request) }
@@ -127,10 +129,10 @@ package final class ClientRecorder {
             }
         }
         for place in places {
-            if let snapshot = shown[Self.order(history.requests[place].payment)] {
-                history.end(place, .shown(snapshot), at: now)
+            if let snapshot = shown[Self.order(recorded.requests[place].payment)] {
+                recorded.end(place, .shown(snapshot), at: now)
             } else if !hasMore {
-                history.end(place, .absent, at: now)
+                recorded.end(place, .absent, at: now)
             }
         }
         return .taken

@@ -136,17 +136,3 @@ package final class EventBook {
         return found
     }
 }
-
-extension Payment {
-    /// Whether a processor has refused its capture, or captured a hold that Sunny had closed. Only
-    /// then may one end follow another.
-    fileprivate var isRevisedByProcessor: Bool {
-        amountCaptured > amountReceived
-            || amountReceived > 0
-                && effects.contains { effect in
-                    guard case .reversal(let request) = effect.kind else { return false }
-                    let attempt = attempts[request.attempt]
-                    return attempt.arrangement != nil && attempt.captured > 0
-                }
-    }
-}

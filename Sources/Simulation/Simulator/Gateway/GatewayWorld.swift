@@ -77,6 +77,9 @@ final class GatewayWorld {
         (balancedNodes ?? Array(nodes.indices)).filter { nodes[$0].topology != nil }
     }
 
+    /// Nil where no counterpart changes a payment by itself. Filled once the books are closed.
+    var revisions: Revisions?
+
     /// The time during which a plan's faults or restores were in force.
     var troubledTime = Duration.zero
     /// The clock for the timeouts of scripts, which stands still meanwhile.

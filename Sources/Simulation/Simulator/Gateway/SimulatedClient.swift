@@ -259,7 +259,10 @@ package final class SimulatedClient {
         default:
             // Another client, or expiry, was first.
             let isExplained = records[records.count - 1].isShared || isExpired(json, request)
-            if !isExplained { world.fail("\(request.path): unexpected \(response.status)") }
+            // Only the end shows whether a counterpart was. If not, the model rejects the answer.
+            if !isExplained, recorder.revisions == nil {
+                world.fail("\(request.path): unexpected \(response.status)")
+            }
             return beginPayment()
         }
         if isOnlyToVerify { return schedule(0...2000) { $0.advance() } }

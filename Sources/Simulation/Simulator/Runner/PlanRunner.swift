@@ -46,6 +46,12 @@ struct PlanRunner {
     private func start() throws {
         gateway.otherLinks = run.counterparts.links
         if run.counterparts.links.contains(where: \.archivesFirst) { run.keepBackups() }
+        let refusals: [ChaosFault] = [.acquirerRefusing, .acquirerCommand]
+        if run.scenario.cluster.hasProcessors || run.scenario.has(workload: .money)
+            || refusals.contains(where: run.scenario.has)
+        {
+            gateway.revisions = Revisions([])
+        }
         // They configure the nodes.
         _ = (run.operations, run.chaos)
         gateway.start(joins: run.joins)
@@ -112,6 +118,7 @@ struct PlanRunner {
         let books: Books
         (books, found, counts) = try BookClosing(run).close()
         world.note("phase: check")
+        if gateway.revisions != nil { gateway.revisions = Revisions(books.payments) }
         found += try run.events.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))

@@ -38,6 +38,10 @@ enum PlannedCluster {
         gateway.adjust = { configuration in
             if let time = cluster.replaceAfter { configuration.plan.growth.replaceAfter = time }
             cluster.bounds.apply(to: &configuration)
+            for entry in configuration.merchants
+            where configuration.gateway.names[entry.merchant] == nil {
+                configuration.gateway.names[entry.merchant] = "Shop"
+            }
             configuration.merchants += zip(liveMerchants, configuration.merchants).map {
                 let key = SimulationRun.liveKey(beside: $0.secretKey)
                 return MerchantDirectory.Entry(
