@@ -41,6 +41,8 @@ struct HoldChecks {
                 return "attempt \(attempt.number) held money behind the next one"
             }
         }
+        // The processor may have a refused capture after all, so its hold stays, with a break.
+        if attempt.captured > attempt.collectible, !one.breaks.isEmpty { return nil }
         // Without its notice, a late hold behind an unproven close is left to expire.
         let isUntold =
             one.losesNotices && payment.effects.contains { $0.isUnprovenClose(of: attempt) }

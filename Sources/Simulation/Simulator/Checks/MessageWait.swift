@@ -22,6 +22,8 @@ struct MessageWait {
     private static let limit = Duration.seconds(240)
     /// Enough for the repetitions of a payment's messages, and for one more.
     private static let repetitions = (first: Duration.seconds(20), later: Duration.seconds(6))
+    /// Beyond the longest pause between two looks of a retry at the closed window of doubt.
+    private static let pollPause = Duration.seconds(125)
     /// Enough for a file to the bank, and one back.
     private static let bankTime = Duration.seconds(1)
 
@@ -64,6 +66,7 @@ struct MessageWait {
 
     private func patience(for one: PaymentComparison) -> Duration {
         guard givenUp[one.payment.id] == one.payment.version else {
+            if one.payment.awaitsFirstUse { return Self.pollPause }
             // A refund without a key is repeated only after many quiet periods.
             return one.processors.reduce(Self.repetitions.first) {
                 let count = WorldProcessor.connector(of: $1.kind)?.abilities.refundQuietPeriodCount

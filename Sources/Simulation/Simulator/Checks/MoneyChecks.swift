@@ -126,9 +126,10 @@ struct MoneyChecks {
                 owed[account, default: (0, 0)].all += entry.merchantNet
                 owed[account, default: (0, 0)].pending -= entry.sum(of: .merchantPending)
             }
-            // The shop itself may have refunded a payment that the archive had.
+            // The shop itself may have refunded it.
             if one.isReturnedCredit,
-                payment.isAdopted || returns.contains(where: { $0.payment == payment.id })
+                payment.isAdopted && payment.refunds[0].isAdopted
+                    || returns.contains(where: { $0.payment == payment.id })
             {
                 owed[account, default: (0, 0)].all += posted.first?.fee ?? 0
             }

@@ -180,6 +180,7 @@ struct PaymentComparison {
     var isSending: Bool {
         payment.nextEffect?.state == .open || payment.attempts.last?.state == .pending
             || payment.surpluses.contains(where: \.isDue) || payment.isDeferred
+            || payment.awaitsFirstUse
     }
 
     /// Whether Stripe may replay a 500 to its refund until the key expires.

@@ -179,10 +179,11 @@ struct GatewayChecks {
     private func faults(of record: PaymentRecord, _ payment: Payment) -> [String] {
         var found = [String]()
         let final = payment.status.apiName
-        for status in record.statuses where !mayFollow(status, final, record) {
+        let isFinal = !payment.isRevisedByProcessor
+        for status in record.statuses where isFinal && !mayFollow(status, final, record) {
             found.append("P1 \(record.key): was \(status), is \(final)")
         }
-        if !record.isShared, !record.isAbandoned, let captured = record.capturedAmount,
+        if isFinal, !record.isShared, !record.isAbandoned, let captured = record.capturedAmount,
             payment.amountReceived != captured
         {
             found.append("P1 \(record.key): told of a capture of \(captured)")
