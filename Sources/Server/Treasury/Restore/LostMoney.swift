@@ -225,25 +225,24 @@ struct LostMoney {
     private func trace(of line: ClearingLine, at link: String, _ merchant: MerchantID)
         throws(LineFault) -> AcquirerTrace
     {
-        let identity = shard.traces.identity(of: merchant, at: link)
+        var identity = shard.traces.identity(of: merchant, at: link)
         guard identity?.isComplete != false else {
             throw .broken(.state, "\(merchant) has no terminal at \(link)")
         }
         let name = line.kind == .sale ? MessageName(line) : nil
+        // A capture has its hold's terminal. The line pads that with zeros, and the host does not.
+        let told = MessageName(line)?.terminal
+        let terminal = identity?.terminals.first {
+            $0.withoutLeadingZeros == told?.withoutLeadingZeros
+        }
+        if let terminal { identity?.terminals = [terminal] }
         let fresh = freshTrace(at: link, as: identity)
         let madeUp = identity == nil ? name?.ownReference : nil
         let reference = assignsReferences(link) ? madeUp ?? fresh.reference : line.reference
-        // A line's terminal is padded with zeros, and the host knows only the assigned spelling.
-        let terminal = name.map { name in
-            identity?.terminals.first {
-                $0.withoutLeadingZeros == name.terminal.withoutLeadingZeros
-            }
-                ?? name.terminal
-        }
         let assigned = fresh.assigned.map {
             AssignedTerminal(
                 merchantNumber: $0.merchantNumber, category: $0.category,
-                terminal: terminal ?? $0.terminal, stan: name?.stan ?? $0.stan)
+                terminal: terminal ?? told ?? $0.terminal, stan: name?.stan ?? $0.stan)
         }
         let trace = AcquirerTrace(
             link: link, shard: AcquirerTrace.shard(ofReference: reference) ?? 0,
