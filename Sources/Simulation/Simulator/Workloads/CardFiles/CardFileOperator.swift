@@ -60,7 +60,10 @@ final class CardFileOperator: @unchecked Sendable {
     func result<Value>(of job: Job<Value>) throws -> Result<Value, RunFault>? {
         try desk.wait("a command") { job.isDone }
         if isInterrupted { throw RestoreInterruption() }
-        if case .failure(let fault)? = job.result, fault.kind == .unavailable { return nil }
+        if case .failure(let fault)? = job.result, fault.kind == .unavailable {
+            if fault.what.contains("version") { counts["version_unknown", default: 0] += 1 }
+            return nil
+        }
         return job.result
     }
 

@@ -15,7 +15,6 @@ final class DeviceWorkload: Workload {
     private var faults: Set<ChaosFault> = []
     /// Whether a clock has jumped while a sale was waiting.
     private var haveClocksJumped = false
-    private var adoptedCount = 0
 
     private static let salesPerSize = 5
     /// Enough for a host's quiet period, and the backoff of five attempts.
@@ -41,7 +40,7 @@ final class DeviceWorkload: Workload {
 
     var counts: [String: Int] {
         [
-            "sale": soldCount, "sale_adopted": adoptedCount,
+            "sale": soldCount,
             "charged_sale": devices.reduce(0) { $0 + $1.chargedCount },
             "full_batch_twice": devices.reduce(0) { $0 + $1.fullTwiceCount },
         ].filter { $0.value > 0 }
@@ -110,7 +109,6 @@ final class DeviceWorkload: Workload {
             $0.merchant == merchant && $0.amountReceived > $0.amountRefunded
         }
         let adopted = Set(charges.filter(\.isAdopted).map(\.amountReceived))
-        adoptedCount = devices.flatMap(\.uncharged).count { adopted.contains($0.amount) }
         let doubles = charges.filter {
             $0.offline?.device != nil && !$0.isAdopted && adopted.contains($0.amountReceived)
         }

@@ -213,6 +213,9 @@ final class MethodWorkload: Workload {
             }
         }
         guard isConverting else { return found }
+        cases += books.payments.filter { $0.isAdopted && $0.conversion != nil }.map { _ in
+            "adopted_converted"
+        }
         return found
             + books.payments.filter { $0.merchant == merchant }.compactMap(MovingRates.fault)
     }
