@@ -43,11 +43,14 @@ extension Payment {
     /// then may one end follow another.
     var isRevisedByProcessor: Bool {
         amountCaptured > amountReceived
-            || amountReceived > 0
-                && effects.contains { effect in
-                    guard case .reversal(let request) = effect.kind else { return false }
+            || effects.contains { effect in
+                switch (effect.kind, effect.state) {
+                case (.capture, .refused): return true
+                case (.reversal(let request), _):
                     let attempt = attempts[request.attempt]
                     return attempt.arrangement != nil && attempt.captured > 0
+                default: return false
                 }
+            }
     }
 }
