@@ -2,6 +2,7 @@ import Archive
 import Cluster
 import Environment
 import Gateway
+import Glibc
 import Keyring
 import Links
 import MerchantAPI
@@ -366,7 +367,7 @@ final class SimulatedNode: @unchecked Sendable {
             members: ClusterMembers(seat), configured: plan.otherAddresses, loop: incarnation.loop,
             network: incarnation.network,
             channels: PlainChannels(identity: identity) { [unowned self] bytes in
-                for (name, needle) in forbidden where bytes.contains(needle) {
+                for (name, needle) in forbidden where bytes.holds(needle) {
                     world.fail("P5 a peer sent \(name) to \(process)")
                 }
             }, random: incarnation.random,
@@ -482,6 +483,21 @@ final class SimulatedNode: @unchecked Sendable {
             covered = end
         }
         return sum
+    }
+}
+
+extension [UInt8] {
+    /// The standard library's `contains` takes seconds for each megabyte.
+    fileprivate func holds(_ needle: [UInt8]) -> Bool {
+        withUnsafeBytes { bytes in
+            guard let first = needle.first, var next = bytes.baseAddress else { return false }
+            let end = next + (bytes.count - needle.count + 1)
+            while next < end, let found = memchr(next, Int32(first), end - next) {
+                if memcmp(found, needle, needle.count) == 0 { return true }
+                next = UnsafeRawPointer(found) + 1
+            }
+            return false
+        }
     }
 }
 
