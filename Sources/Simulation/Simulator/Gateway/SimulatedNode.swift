@@ -2,7 +2,6 @@ import Archive
 import Cluster
 import Environment
 import Gateway
-import Glibc
 import Keyring
 import Links
 import MerchantAPI
@@ -489,15 +488,13 @@ final class SimulatedNode: @unchecked Sendable {
 extension [UInt8] {
     /// The standard library's `contains` takes seconds for each megabyte.
     fileprivate func holds(_ needle: [UInt8]) -> Bool {
-        withUnsafeBytes { bytes in
-            guard let first = needle.first, var next = bytes.baseAddress else { return false }
-            let end = next + (bytes.count - needle.count + 1)
-            while next < end, let found = memchr(next, Int32(first), end - next) {
-                if memcmp(found, needle, needle.count) == 0 { return true }
-                next = UnsafeRawPointer(found) + 1
-            }
-            return false
+        guard let first = needle.first else { return true }
+        var place = count - needle.count
+        while place >= 0 {
+            if self[place] == first, self[place...].starts(with: needle) { return true }
+            place -= 1
         }
+        return false
     }
 }
 
