@@ -62,8 +62,8 @@ extension ChaosVerdict {
     /// The availability and the slowest answers, in a few words.
     public var headline: String {
         guard let availability, let p99Milliseconds else {
-            return requests == 0 && payments > 0
-                ? "\(payments) payments" : "no request was answered"
+            return requests == 0 && !counts.isEmpty
+                ? "\(counts.count) cases seen, and no customers" : "no request was answered"
         }
         return "\(ChaosText.figure(availability, .served)) served within a second, "
             + "p99 \(p99Milliseconds) ms"
