@@ -2,7 +2,9 @@ extension WorkloadSpec {
     static let methods = WorkloadSpec(
         about: "payers send money by regional methods: late, twice, wrongly or never",
         options: [
-            PlanOption("converts", .flag, "the merchant settles in euros, at moving rates"),
+            PlanOption(
+                "converts", .flag, "the merchant settles in euros, at moving rates", drawn: ["true"]
+            ),
             PlanOption(
                 "method",
                 .choice([

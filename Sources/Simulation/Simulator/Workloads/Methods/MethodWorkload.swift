@@ -68,6 +68,9 @@ final class MethodWorkload: Workload {
 
     func open() throws {
         guard isConverting else { return }
+        // Live mode has no invented rates, so the first ones come before any payment or backup.
+        MovingRates.move(at: 0, run.desk)
+        try run.world.run(for: .seconds(1))
         try FileMerchant.adopt(plan, in: run)
         _ = try run.desk.operate { [merchant] node in
             let fees = FeeSchedule(
@@ -88,7 +91,7 @@ final class MethodWorkload: Workload {
         payers.keepAnswering()
         for step in 0..<stepCount {
             if random.chance(1, in: 3) { faults?.disturb() }
-            if isConverting { MovingRates.move(at: step, run.desk) }
+            if isConverting, step > 0 { MovingRates.move(at: step, run.desk) }
             if step < 5 || random.chance(1, in: 5) { shop.order() } else { shop.revisit() }
             try run.world.run(for: .milliseconds(Int64.random(in: 0...600, using: &random)))
             if step >= killStep, payers.isAnyWaiting, run.injector.killLeader(of: merchant) {
