@@ -159,6 +159,17 @@ import Testing
         #expect(world.invoices.map(\.total) == Array(repeating: 1000, count: 5))
     }
 
+    @Test("a cancellation that is dated back to the period's end bills no later period")
+    func datedBack() throws {
+        let world = World()
+        let id = try world.subscribe(world.price(1000))
+        let end = world[id].period.end
+        world.now = date("2026-06-10")
+        try world.update(id) { ($0.cancelsAtPeriodEnd, $0.prorationDate) = (true, end) }
+        try world.advance(days: 40)
+        #expect(world[id].status.ended != nil && world.invoices.count == 1)
+    }
+
     @Test("a missed period that is canceled in its first hour stays a draft")
     func canceledInFirstHour() throws {
         let move = try MovingWorld()

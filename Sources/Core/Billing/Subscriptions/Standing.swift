@@ -77,6 +77,10 @@ struct Standing {
                 if !listed.contains(where: isSpared) {
                     subscription = try MissedPeriods(work: work).bill(subscription, upTo: work.now)
                 }
+                // A planned end among those steps has spared them.
+                if subscription.status.ended != nil {
+                    return try ending.stopInvoices(of: subscription)
+                }
             }
             try ending.end(subscription, at: work.now, reason: "payment_failed", sparing: isSpared)
         case .markUnpaid:

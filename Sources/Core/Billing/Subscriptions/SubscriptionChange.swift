@@ -37,8 +37,12 @@ struct SubscriptionChange {
         -> InvoiceID?
     {
         try Catalog(work: work).load(for: update)
-        // A change refers to the present period, also while its timer is late.
-        var old = try Renewal(work: work).catchUp(found)
+        // A change refers to the present period, also while its timer is late. Only a
+        // cancellation can be dated back to the stored period's end, as one made at Stripe is.
+        let isDatedBack =
+            update.cancelsAtPeriodEnd == true && update.prorationDate == found.period.end
+        var old = found
+        if !isDatedBack { old = try Renewal(work: work).catchUp(found) }
         let terms = SubscriptionTerms(work: work, update: update)
         guard old.status.ended == nil else {
             try annotate(&old, terms)
