@@ -56,12 +56,17 @@ final class CardFileOperator: @unchecked Sendable {
         return job
     }
 
-    /// Nil when its node has ended, or it asks for a retry.
+    /// Nil when its node has ended, lacks its HSM, or asks for a retry.
     func result<Value>(of job: Job<Value>) throws -> Result<Value, RunFault>? {
         try desk.wait("a command") { job.isDone }
         if isInterrupted { throw RestoreInterruption() }
         if case .failure(let fault)? = job.result, fault.kind == .unavailable {
             if fault.what.contains("version") { counts["version_unknown", default: 0] += 1 }
+            return nil
+        }
+        if case .failure(let fault)? = job.result, "\(fault)".contains("vault"),
+            run.scenario.has(.hsmUnplugged)
+        {
             return nil
         }
         return job.result

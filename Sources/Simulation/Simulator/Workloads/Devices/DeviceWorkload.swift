@@ -19,6 +19,8 @@ final class DeviceWorkload: Workload {
     private static let salesPerSize = 5
     /// Enough for a host's quiet period, and the backoff of five attempts.
     private static let sendingMax = Duration.seconds(240)
+    /// Enough for the backoff of its first attempts, and the next look of its device.
+    private static let releaseMax = Duration.seconds(20)
 
     convenience init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         self.init(run, count: 2, plan: plan)
@@ -86,19 +88,27 @@ final class DeviceWorkload: Workload {
         try run.desk.wait("the uploads", why: { "\(waiting.prefix(3))" }) {
             devices.allSatisfy { $0.isDone || !$0.awaited.isEmpty }
         }
-        let end = run.world.elapsed + Self.sendingMax
-        while run.operations.restoreCount == 0, run.world.elapsed < end,
+        if run.operations.restoreCount == 0 { try awaitSales(for: Self.sendingMax) }
+        haveClocksJumped =
+            run.calendar.lead > 0 || run.world.skippedTime > .zero || run.scenario.has(.clockJump)
+    }
+
+    private func awaitSales(for time: Duration) throws {
+        let end = run.world.elapsed + time
+        while run.world.elapsed < end,
             devices.flatMap(\.awaited).contains(where: { $0.reason != "needs_attention" })
         {
             try run.world.run(for: .milliseconds(500))
         }
-        haveClocksJumped =
-            run.calendar.lead > 0 || run.world.skippedTime > .zero || run.scenario.has(.clockJump)
     }
 
     private var waiting: [String] { devices.flatMap(\.waiting) }
 
     func attend(_ books: Books) throws -> [String] {
+        // A sale that the operator has just released would expire in the next jump of the clock.
+        if run.operations.restoreCount > 0, !waiting.isEmpty, try run.operations.doubts().isEmpty {
+            try awaitSales(for: Self.releaseMax)
+        }
         let isSent = !books.payments.contains { $0.offline != nil && $0.statusName == .processing }
         if isSent { try run.desk.wait("the devices' audit") { devices.allSatisfy(\.isDone) } }
         return waiting
