@@ -159,6 +159,15 @@ package struct LinkChooser {
         return .outcome(.refused(.noLinkAvailable, payment), replayOf: nil)
     }
 
+    /// A node may lead before its first periodic read of the credentials. Their absence would then
+    /// pass for a mistake of the operator, which callers do not retry.
+    func loadCredentials(isLive: Bool) async {
+        guard directory.credentials.version == 0, directory.hasProcessor(isLive: isLive) else {
+            return
+        }
+        await directory.credentials.refresh()
+    }
+
     private func usableLink(for needs: LinkNeeds) -> String? {
         guard case .link(let name)? = links?.onLoop({ $0.choice(for: needs) }) else { return nil }
         return name
