@@ -511,14 +511,20 @@ private struct Copy {
         #expect(!waiting.payment.hasUnawaitedMoney(since: before.waiting, opening: Copy.opening))
     }
 
-    @Test("a capture beyond its hold proves a lost increment", arguments: [false, true])
-    func lostIncrement(isCanceled: Bool) throws {
+    @Test(
+        "a capture beyond its hold proves a lost increment",
+        arguments: [
+            [], [.cancel(reason: nil)], [.capture(amount: 1000)],
+            [
+                .increment(total: 1100),
+                .answered(.increment(attempt: 0, number: 0), Fixture.approval),
+                .cancel(reason: nil),
+            ],
+        ] as [[PaymentCommand]])
+    func lostIncrement(orders: [PaymentCommand]) throws {
         var copy = Copy(.manual, offer: HoldOptions(allowsIncrements: true))
         var fixed = Copy(.manual)
-        if isCanceled {
-            try copy.order(.cancel(reason: nil))
-            try fixed.order(.cancel(reason: nil))
-        }
+        for order in orders { try copy.order(order) }
         let line = copy.line(.capture, 1300, 20)
         try copy.take(line)
         #expect(copy.payment.amountReceived == 1300 && !copy.payment.hasUnfinishedWork)

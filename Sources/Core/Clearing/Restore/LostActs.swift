@@ -135,7 +135,11 @@ extension PaymentClearing {
                 of: attempt.number, in: payment, atAnyLink: true, orOffline: true)
         else { return }
         // A capture beyond the hold may follow a lost increment, or be an overcapture.
-        for event in rival.reopening(for: min(amount, rival.limit), at: context.now) ?? [] {
+        // It also overtakes a waiting capture of the whole hold, which an equal amount would not.
+        let most = payment.amountReceived == rival.limit ? rival.limit - 1 : rival.limit
+        for event in rival.reopening(for: amount > rival.limit ? most : amount, at: context.now)
+            ?? []
+        {
             add(event)
         }
     }
@@ -159,6 +163,8 @@ extension PaymentClearing {
         // The original has released the rest of the hold, or that expires.
         for effect in payment.effects where effect.isOpen && line.kind != .refund {
             if case .partialReversal = effect.kind { acknowledge(effect) }
+            // A host refuses to reverse a captured increment, and later refunds would wait for it.
+            if case .reversal(.increment) = effect.kind { acknowledge(effect) }
         }
     }
 

@@ -101,18 +101,8 @@ final class Operations {
         guard restoreCount > 0 else { return [] }
         let open = try doubts()
         try staff.attendToWindows(open)
-        if open.isEmpty, books.payments.contains(where: \.awaitsOnlyItsPoll) { try awaitPolls() }
         return try staff.endBreaks().map { "P3 no end of a restore's breaks: \($0)" }
             + open.map { "P3 the window at \($0) stays open" }
-    }
-
-    /// A retry whose key was used sees the windows' end at its next poll, which no jump brings.
-    private func awaitPolls() throws {
-        var desk = run.desk
-        desk.pauseMax = .seconds(5)
-        try desk.wait("the retries that waited for a window") {
-            try !GatewaySnapshot.read(run.gateway).payments.contains(where: \.awaitsOnlyItsPoll)
-        }
     }
 
     /// Entries that count as archived, and are not. A restore's caller may have removed some.
@@ -131,12 +121,5 @@ final class Operations {
                 return shard.cursors.allSatisfy { $0.isCurrent(on: today) }
             }
         }
-    }
-}
-
-extension Payment {
-    /// A retried debit also waits for the end of its lifetime.
-    fileprivate var awaitsOnlyItsPoll: Bool {
-        awaitsFirstUse && attempts.last?.lifetimeSeconds == nil
     }
 }
