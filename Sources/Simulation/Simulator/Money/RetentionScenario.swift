@@ -40,6 +40,13 @@ public struct RetentionScenario {
     }
 
     private func play(after violations: [String]) throws -> Verdict {
+        // A row of the second merchant, which only its closure lets go.
+        let owner = MerchantMode(merchant: gateway.otherMerchants[0].id, isLive: false)
+        _ = try desk.operate {
+            _ = try await MoneyOperations($0).change(
+                PayoutPlan(owner: owner), schedule: .manual, account: nil)
+            return []
+        }
         let books = try GatewaySnapshot.read(gateway)
         var verdict = Verdict(rows: [try rows()], violations: violations)
         let balance = try funds()
