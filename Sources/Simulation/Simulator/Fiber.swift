@@ -1,4 +1,5 @@
 import CSwiftHooks
+import Primitives
 
 /// A blocking script with a stack of its own, on the world's thread. Wherever it would run the
 /// world, it is suspended instead. So scripts run side by side, in an order that the seed decides.
