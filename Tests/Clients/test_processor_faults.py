@@ -92,8 +92,9 @@ def outcome(shop: ProcessorDemo, answer: Answer) -> dict[str, Any]:
     return eventually(decided, within=RESOLVED_SECONDS)
 
 
-@pytest.fixture(scope="module")
-def unknown(shop: ProcessorDemo) -> Iterator[Started]:
+# It comes first: together with the refusals of other tests, its faults would open a breaker.
+@pytest.fixture(scope="module", autouse=True)
+def unknown(shop: ProcessorDemo) -> Started:
     """A sale for each kind and fault. Notices would tell the outcome, and are left out."""
     started: Started = {}
     with ThreadPoolExecutor(32) as threads:
@@ -108,7 +109,7 @@ def unknown(shop: ProcessorDemo) -> Iterator[Started]:
                 processor.control("reset")
                 # They keep the breakers closed.
                 assert pays(shop, processor) and pays(shop, processor)
-        yield started
+    return started
 
 
 def test_an_approval_that_crosses_its_close_still_allows_the_fallback(shop: ProcessorDemo) -> None:
