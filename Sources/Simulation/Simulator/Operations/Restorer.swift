@@ -153,7 +153,8 @@ final class Restorer {
     }
 
     private func awaitStart() throws {
-        let (newest, end) = (SupportedVersions.current.newest, world.elapsed + .seconds(180))
+        let newest = SupportedVersions.current.newest
+        let end = world.elapsed + .seconds(180)
         while !gateway.nodes.allSatisfy({ $0.topology?.version == newest }) {
             let halts = gateway.nodes.flatMap(\.process.haltReasons)
             guard world.elapsed < end, halts.isEmpty else {
