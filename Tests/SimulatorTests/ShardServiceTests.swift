@@ -61,7 +61,7 @@ private actor OversizedService: ShardService {
         throws -> MoneyScenario.Verdict
     {
         try SimulatedChaos.verdict(
-            .billing(seed: 1, stepCount: 4),
+            .billing(seed: 1, stepCount: 4), plantedDefect: "OversizedService",
             adjust: { configuration in
                 configuration.furtherServices = { [own = configuration.furtherServices] in
                     own($0) + services($0)

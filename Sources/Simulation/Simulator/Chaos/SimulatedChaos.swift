@@ -16,12 +16,24 @@ public enum SimulatedChaos {
             prepare: { $0.chaos.onProgress = onProgress }, { $1 })
     }
 
-    /// - Parameter adjust: changes the configuration of all nodes.
+    /// - Parameters:
+    ///   - plantedDefect: the name of a service that a test has made to fail.
+    ///   - adjust: changes the configuration of all nodes.
     package static func verdict(
         _ scenario: ChaosScenario, onTraceLine: (@Sendable (String) -> Void)? = nil,
+        plantedDefect: String? = nil,
         adjust: @escaping @Sendable (inout NodeConfiguration) -> Void = { _ in }
     ) throws -> MoneyScenario.Verdict {
-        try play(scenario, onTraceLine: onTraceLine, prepare: { $0.adjust(adjust) }) {
+        let prepare: @Sendable (SimulationRun) -> Void = { run in
+            run.adjust(adjust)
+            guard let plantedDefect else { return }
+            for node in run.gateway.nodes {
+                node.onDefect = { [fail = node.onDefect] text in
+                    if !text.split(separator: " ").contains(plantedDefect[...]) { fail(text) }
+                }
+            }
+        }
+        return try play(scenario, onTraceLine: onTraceLine, prepare: prepare) {
             MoneyScenario.Verdict(
                 traceHash: $1.traceHash, counts: $1.counts, violations: $1.violations)
         }

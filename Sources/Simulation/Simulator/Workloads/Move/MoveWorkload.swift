@@ -180,7 +180,11 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         }
     }
 
-    func violations(in books: Books) -> [String] { found }
+    func violations(in books: Books) throws -> [String] {
+        // Each delivery is an entry, after which the replicas would be compared anew.
+        try shop.awaitEvents()
+        return found
+    }
 
     // MARK: Runs
 

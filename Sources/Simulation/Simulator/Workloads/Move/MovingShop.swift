@@ -56,6 +56,7 @@ final class MovingShop {
     private let office: BillingOffice
     private let stripe: WatchedStripe
     private var retryCount = 0
+    private var lastHeard = Duration.zero
     private var client: ShopClient { office.client }
     private var gateway: GatewayWorld { office.run.gateway }
 
@@ -71,7 +72,15 @@ final class MovingShop {
         stripe.didNotify = { [unowned self] in if $0 == oldEndpoint { hear($1) } }
     }
 
+    /// Waits until its server has had no event for longer than it takes to answer one.
+    func awaitEvents() throws {
+        try office.run.desk.wait("the shop's events") {
+            gateway.world.elapsed > lastHeard + .milliseconds(450)
+        }
+    }
+
     private func hear(_ body: [UInt8]) {
+        lastHeard = gateway.world.elapsed
         let event = JSONValue(parsing: body) ?? .null
         guard event["type"] == "customer.subscription.deleted" else { return }
         let id = event["data"]["object"]["id"].text ?? ""
