@@ -22,7 +22,7 @@ public struct PlanDice: Sendable {
         choices[draw(0...choices.count - 1)]
     }
 
-    public mutating func shuffled<Choice>(_ choices: [Choice]) -> [Choice] {
+    public mutating func shuffle<Choice>(_ choices: [Choice]) -> [Choice] {
         choices.shuffled(using: &random)
     }
 

@@ -23,7 +23,7 @@ extension ChaosScenario {
     public static func processors(seed: UInt64) -> ChaosScenario {
         var dice = PlanDice(seed: seed, "processors")
         // Short, so that a close and a fallback fit into a caller's deadline.
-        var links = dice.shuffled([ChaosCluster.AcquirerKind.stripe, .adyen]).map {
+        var links = dice.shuffle([ChaosCluster.AcquirerKind.stripe, .adyen]).map {
             LinkPlan(
                 $0,
                 [

@@ -59,7 +59,7 @@ extension ChaosScenario {
         var step = ChaosStep(fault, by: dice.amount(of: fault), start: .at(time))
         dice.aim(&step, in: cluster)
         if step.meetsLink, cluster.links.count > 1 {
-            for link in dice.shuffled(cluster.links) {
+            for link in dice.shuffle(cluster.links) {
                 step.link = link.name
                 if step.refusal(cluster, load) == nil { break }
             }

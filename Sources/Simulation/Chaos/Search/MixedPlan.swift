@@ -136,7 +136,7 @@ private struct MixedPlan {
         ]
         for (subject, countMax) in subjects where dice.draw(1...5) <= 3 {
             // Few kinds, so that the same fault also strikes again.
-            let faults = dice.shuffled(ChaosFault.drawn.filter { $0.subject == subject }).prefix(3)
+            let faults = dice.shuffle(ChaosFault.drawn.filter { $0.subject == subject }).prefix(3)
             for _ in 0..<dice.draw(1...countMax) {
                 let step = step(dice.pick(Array(faults)))
                 if isSurvivable(step.fault) { plan.addIfPossible(step) }

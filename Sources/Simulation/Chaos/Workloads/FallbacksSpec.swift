@@ -35,7 +35,7 @@ extension WorkloadSpec {
         },
         fit: { _, plan, dice in
             plan.cluster.leadWithProcessor(&dice)
-            for kind in dice.shuffled([ChaosCluster.AcquirerKind.iso8583, .stripe, .adyen])
+            for kind in dice.shuffle([ChaosCluster.AcquirerKind.iso8583, .stripe, .adyen])
             where plan.cluster.links.count(where: \.takesTestCards) < 2 {
                 plan.cluster.add(LinkPlan(kind))
             }

@@ -85,7 +85,7 @@ final class SimulationRun {
 
     func name(of plan: WorkloadPlan) -> String { plan.name }
 
-    func random(for plan: WorkloadPlan, _ label: String = "") -> SeededRandom {
+    func chance(for plan: WorkloadPlan, _ label: String = "") -> SeededRandom {
         world.makeRandom("workload \(plan.name) \(label)")
     }
 

@@ -32,7 +32,7 @@ final class ActWorkload: Workload {
     ]
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         processors = run.counterparts.processors.filter { !$0.isLive && $0.kind != .sepa }
         let method = processors.compactMap { Self.methods[$0.kind] }.first
         shops = [0, 1].map {

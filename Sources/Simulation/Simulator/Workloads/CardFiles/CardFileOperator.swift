@@ -34,7 +34,7 @@ final class CardFileOperator: @unchecked Sendable {
     static let name = "ada"
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.run, random) = (run, run.random(for: plan))
+        (self.run, random) = (run, run.chance(for: plan))
         owner = MerchantMode(merchant: run.merchant(of: plan).id, isLive: false)
     }
 

@@ -18,7 +18,7 @@ final class ClientGroup {
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun, offset: Int = 0) {
         (self.run, prefix, flaw) = (run, "\(plan.name).\(offset).", plan.options.choice("flaw"))
-        random = run.random(for: plan, "clients \(offset)")
+        random = run.chance(for: plan, "clients \(offset)")
         let key = run.merchant(of: plan, offset: offset).secretKey
         recorder = ClientRecorder(run.gateway, secretKey: key)
     }

@@ -58,7 +58,7 @@ final class DeviceWorkload: Workload {
             while !run.isLoadOver { try sell() }
             return
         }
-        var random = run.random(for: plan)
+        var random = run.chance(for: plan)
         for _ in 0..<plan.size * Self.salesPerSize {
             for device in devices {
                 if random.chance(1, in: 6), !faults.contains(.devicesOffline) {

@@ -30,7 +30,7 @@ final class FallbackWorkload: Workload {
     ]
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         let balancer = run.counterparts.balancer
         shop = ProcessorShop(run.client(for: plan), run.gateway, balancer)
         if plan.options.flag("rule") {

@@ -33,7 +33,7 @@ final class GrowthFaults {
     ]
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun, _ story: GrowthStory) {
-        (self.run, self.story, random) = (run, story, run.random(for: plan, "faults"))
+        (self.run, self.story, random) = (run, story, run.chance(for: plan, "faults"))
         losesPower = plan.options.flag("power_loss")
     }
 

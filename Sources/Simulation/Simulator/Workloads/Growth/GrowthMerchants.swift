@@ -28,7 +28,7 @@ final class GrowthMerchants {
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun, _ kind: GrowthCase? = nil) {
         (self.plan, self.run, self.kind) = (plan, run, kind)
-        random = run.random(for: plan, "merchants")
+        random = run.chance(for: plan, "merchants")
         merchants = run.gateway.merchants.indices.map { offset in
             let client = run.client(for: plan, offset: offset)
             let hooks = SimulatedHooks(

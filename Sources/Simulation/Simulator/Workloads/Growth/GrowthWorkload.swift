@@ -24,7 +24,7 @@ final class GrowthWorkload: Workload {
     private var exporter: SimulatedExporter?
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         (kind, story) = (plan.options.choice("case"), GrowthStory(run.gateway))
         merchants = GrowthMerchants(plan, run, kind)
         faults = GrowthFaults(plan, run, story)

@@ -31,7 +31,7 @@ final class ReleaseWorkload: Workload {
     private static let roundCountMax = 80
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         (kind, story) = (plan.options.choice("case") ?? .finish, GrowthStory(run.gateway))
         merchants = GrowthMerchants(plan, run)
         (gateway.balancedNodes, run.joins) = ([0, 1, 2], 0...0)

@@ -40,13 +40,13 @@ final class MethodWorkload: Workload {
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         let merchant = run.merchant(of: plan).id
         (self.plan, self.run, self.merchant) = (plan, run, merchant)
-        random = run.random(for: plan)
+        random = run.chance(for: plan)
         processors = run.counterparts.processors.filter {
             !$0.isLive && ($0.link.payee == .gateway || $0.account(of: merchant) != nil)
         }
         shop = MethodShop(plan, run, processors)
         payers = WorldPayers(plan, run, processors, shop)
-        faults = plan.isAimed ? ProcessorFaults(processors, run.random(for: plan, "faults")) : nil
+        faults = plan.isAimed ? ProcessorFaults(processors, run.chance(for: plan, "faults")) : nil
         run.counterparts.ownPayers.append { [shop] in shop.kind(of: $0.amount) != nil }
         shareOutMethods()
     }

@@ -27,7 +27,7 @@ final class WorldPayers {
         _ shop: MethodShop
     ) {
         (self.run, self.processors, self.shop) = (run, processors, shop)
-        random = run.random(for: plan, "payers")
+        random = run.chance(for: plan, "payers")
         habit = plan.options["payers"]
     }
 

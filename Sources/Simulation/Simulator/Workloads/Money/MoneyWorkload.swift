@@ -23,7 +23,7 @@ final class MoneyWorkload: Workload {
     private var world: World { run.world }
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         (shop, merchant) = (MoneyShop(run.client(for: plan)), run.merchant(of: plan).id)
         sanctions = plan.options.flag("sanctions") ? SanctionsWatch(merchant, run) : nil
         if plan.options.flag("disputed") { shop.cards = ["createDispute", "createDisputeInquiry"] }

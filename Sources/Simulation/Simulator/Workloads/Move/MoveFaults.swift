@@ -48,7 +48,7 @@ final class MoveFaults {
     ) {
         (self.plan, self.office, self.shop) = (plan, office, shop)
         (self.stripe, self.processor) = (stripe, processor)
-        random = office.run.random(for: plan, "faults")
+        random = office.run.chance(for: plan, "faults")
         if plan.isAimed { stripe.willTake = { [unowned self] in disturb($0) } }
     }
 

@@ -31,7 +31,7 @@ final class RetryWorkload: Workload {
     private var roundCount = 0
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) throws {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan, "retries"))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan, "retries"))
         wanted = plan.options.words("with").compactMap(RestoreCase.init)
         let peers = run.scenario.load.workloads.filter { $0.kind == .retries }
         let book = OrderBook(number: peers.firstIndex(of: plan) ?? 0, of: max(1, peers.count))

@@ -35,7 +35,7 @@ final class SavedCardWorkload: Workload {
     private static let lookCountMax = 15
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.plan, self.run, random) = (plan, run, run.random(for: plan))
+        (self.plan, self.run, random) = (plan, run, run.chance(for: plan))
         processors = run.counterparts.processors.filter {
             $0.isLive && [.stripe, .adyen].contains($0.kind)
         }
@@ -43,7 +43,7 @@ final class SavedCardWorkload: Workload {
         shops = (0..<min(2, run.gateway.merchants.count)).map { [book, payers] in
             CardShop(plan, offset: $0, run, book, payers)
         }
-        faults = plan.isAimed ? ProcessorFaults(processors, run.random(for: plan, "faults")) : nil
+        faults = plan.isAimed ? ProcessorFaults(processors, run.chance(for: plan, "faults")) : nil
         // The hold of a refused capture is left to an operator.
         faults?.refusesOrders = false
         for processor in processors {
