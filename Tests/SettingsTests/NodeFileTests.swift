@@ -108,6 +108,7 @@ func readsSoundFile() throws {
     #expect(!node.links[0].isLive)
     #expect(node.merchants.count == 1)
     #expect(node.merchants[0].isLive)
+    #expect(node.gateway.names.count == 1)
     #expect(node.merchants[0].keyDigest.suffix(2) == [0xCD, 0xEF])
 }
 

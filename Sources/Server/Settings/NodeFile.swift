@@ -164,7 +164,8 @@ public struct NodeFile: Sendable {
         configuration.gateway.balanceLimits = merchants.limits
         for merchant in merchants.list {
             guard let id = MerchantID(merchant.id) else { continue }
-            if !merchant.name.isEmpty, configuration.gateway.names[id] == nil {
+            // Also one without a name: restores and splits know the file's merchants by these.
+            if configuration.gateway.names[id, default: ""].isEmpty {
                 configuration.gateway.names[id] = merchant.name
             }
             if !merchant.profile.isEmpty { configuration.gateway.profiles[id] = merchant.profile }
