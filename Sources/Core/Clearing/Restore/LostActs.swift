@@ -140,6 +140,8 @@ extension PaymentClearing {
         for event in rival.reopening(for: amount > rival.limit ? most : amount, at: context.now)
             ?? []
         {
+            // The larger capture covers every refund of the one that it replaces.
+            if case .refundCanceled = event, amount > rival.limit { continue }
             add(event)
         }
     }
