@@ -531,6 +531,15 @@ private struct Copy {
         #expect(throws: LineFault.self) { try fixed.take(line) }
     }
 
+    @Test("a refund outlasts the capture that a larger, lost one replaces")
+    func refundBehindLostIncrement() throws {
+        var copy = Copy(.manual, offer: HoldOptions(allowsIncrements: true))
+        try copy.order(.capture(amount: 1000))
+        try copy.refund(1000)
+        try copy.take(copy.line(.capture, 1300, 20))
+        #expect(copy.payment.amountReceived == 1300 && copy.payment.amountRefunded == 1000)
+    }
+
     @Test("a second capture of a lost hold is credited by an operator") func secondCapture() throws
     {
         var copy = Copy(.manual)
