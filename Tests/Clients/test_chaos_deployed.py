@@ -1,5 +1,6 @@
 """Scenarios against the production guide's cluster. Every fault stays in the test's namespaces."""
 
+import fcntl
 import json
 import os
 from collections.abc import Iterator
@@ -148,6 +149,11 @@ def test_refusals_change_nothing(shop: Site) -> None:
         ("--yes", "--yes --admin 127.0.0.1:8081", "no address of eu-2, eu-3"),
     ]:
         assert words in shop.refusal(PLAY.replace(old, new))
+    state = shop.folder / "state/sunny/chaos"
+    state.mkdir(parents=True, exist_ok=True)
+    with (state / "steps.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        assert "another run with steps" in shop.refusal(PLAY)
     lost = "lost-disk, target: node 1, for: 1s"
     for fault in ("day-end", "split", "key-rotation", "restore", lost):
         shop.write(f"{{fault: {fault}, at: 1s}}")
@@ -219,10 +225,14 @@ def test_a_command_that_fails_or_hangs_ends_the_run(shop: Site, rest: str, words
 
 
 def test_an_undo_that_fails_stays_due_and_a_fault_without_effect_is_named(shop: Site) -> None:
-    (shop.folder / "own.yaml").write_text("faults: {kill: {do: [touch, a], undo: [rm, b]}}")
+    job, needed = shop.folder / "job", shop.folder / "b"
+    job.mkdir()
+    (job / "own.yaml").write_text(f"faults:\n  kill: {{do: [touch, a], undo: [rm, '{needed}']}}")
     shop.write("{fault: kill, target: node 1, at: 1ms, for: 200ms}")
-    said = shop.refusal(PLAY.replace("faults/systemd", "own").replace("-o json", ""))
-    (shop.folder / "b").touch()
+    said = shop.refusal(PLAY.replace("faults/systemd", "job/own").replace("-o json", ""))
+    needed.touch()
+    # The undo does without the folder of the faults.
+    job.rename(shop.folder / "gone")
     assert "undone: kill of eu-1" in shop.run("sunny chaos undo")
     for words in ("aborted: the undo of kill", "run sunny chaos undo", "had no effect", "exit 1"):
         assert words in said

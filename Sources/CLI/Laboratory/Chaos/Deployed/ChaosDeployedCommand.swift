@@ -95,11 +95,7 @@ struct ChaosDeployedCommand: ParsableCommand {
             try faults.map { try FaultFile(file: $0, text: Files.text(of: $0)) } ?? FaultFile()
         // A wrong address or authority is found before anything is changed.
         _ = try MerchantOption.client(at: address, key: "", authority: authority)
-        guard try UndoJournal.abandoned().allSatisfy(\.isEmpty) else {
-            throw CommandFailure(
-                .tryAgain, "an earlier run has left faults in force",
-                remedy: "end them first: sunny chaos undo")
-        }
+        try checkJournals()
         let cluster = try DeployedCluster.onceHealthy(node)
         var plan = try scenarios.read(scenario, for: cluster.plan)
         if let seed { plan.seed = seed }
@@ -108,6 +104,10 @@ struct ChaosDeployedCommand: ParsableCommand {
         // With JSON, standard error has only the error, unless a person has to answer.
         if !yes || reports.output.format == .text { Console.complain(text(plan, cluster, file)) }
         if !yes { try ask(cluster) }
+        let turn = try plan.steps.isEmpty ? nil : UndoJournal.takeTurn()
+        defer { withExtendedLifetime(turn) {} }
+        try checkJournals()
+        if !yes { try checkAgain(cluster, for: plan) }
         let seen = try play(plan, on: cluster, file)
         let words = ["sunny"] + CommandLine.arguments.dropFirst().filter { $0 != "--yes" }
         let verdict = ChaosVerdict(
@@ -115,6 +115,27 @@ struct ChaosDeployedCommand: ParsableCommand {
             replay: words.map(ChaosPlayer.shellWord).joined(separator: " "))
         reports.output.tellProgress(verdict.summary)
         try reports.report([verdict])
+    }
+
+    private func checkJournals() throws {
+        guard try UndoJournal.abandoned().allSatisfy(\.isEmpty) else {
+            throw CommandFailure(
+                .tryAgain, "an earlier run has left faults in force",
+                remedy: "end them first: sunny chaos undo")
+        }
+    }
+
+    /// The question may have been open for hours.
+    private func checkAgain(_ shown: DeployedCluster, for plan: ChaosScenario) throws {
+        let now = try DeployedCluster.onceHealthy(node)
+        try checkConsent(of: now, to: plan)
+        guard now.name == shown.name, now.liveLinks == shown.liveLinks,
+            now.nodes.elementsEqual(shown.nodes, by: { $0.name == $1.name && $0.host == $1.host })
+        else {
+            throw CommandFailure(
+                .tryAgain, "the cluster has changed since the plan was shown", at: now.name,
+                remedy: "repeat this command")
+        }
     }
 
     private func checkConsent(

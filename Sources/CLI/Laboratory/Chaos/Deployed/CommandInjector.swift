@@ -6,8 +6,8 @@ import Simulator
 /// Breaks a deployed cluster with its operator's commands. Each node, and each direction of a
 /// connection, has its own pair of commands, which follows the steps that want the fault:
 ///
-///     off ─wanted─▶ beginning ─▶ on ─not wanted─▶ undoing ─▶ off
-///                                                     └─fails─▶ stuck
+///     off ─wanted─▶ waiting ─▶ beginning ─▶ on ─not wanted─▶ undoing ─▶ off
+///                                                                └─fails─▶ stuck
 ///
 /// A command that fails may have done a part of its work, so it leads to `on` too.
 final class CommandInjector: FaultInjector {
@@ -18,16 +18,18 @@ final class CommandInjector: FaultInjector {
     }
 
     private final class Injection {
-        enum State { case off, beginning, on, undoing, stuck }
+        enum State { case off, waiting, beginning, on, undoing, stuck }
 
         let command: [String]
         let entry: UndoJournal.Entry
+        let nodes: [Int]
         var state = State.off
         var stepCount = 0
         var successCount = 0
+        var isFlapping = false
 
-        init(_ command: [String], _ entry: UndoJournal.Entry) {
-            (self.command, self.entry) = (command, entry)
+        init(_ command: [String], _ entry: UndoJournal.Entry, nodes: [Int]) {
+            (self.command, self.entry, self.nodes) = (command, entry, nodes)
         }
     }
 
@@ -41,12 +43,17 @@ final class CommandInjector: FaultInjector {
     private var metCounts: [ChaosWay: [ChaosFault: Int]] = [:]
     /// Of the nodes that answered their last poll.
     private var pages: [Int: ClusterPage] = [:]
+    /// The nodes that have not been ready since an undo.
+    private var recovering: Set<Int> = []
     /// The nodes that await a restart, the present one first.
     private var restarts: [Int] = []
     private var restartCounts: [Int: Int] = [:]
     private var isRestarting = false
     private var hasFailed = false
     var onFailure: (String) -> Void = { _ in }
+
+    /// For a node to be ready after its undo: a pod's start.
+    private static let recoveryMax = Duration.seconds(60)
 
     /// - Parameter folder: the commands' working directory.
     init(
@@ -58,14 +65,22 @@ final class CommandInjector: FaultInjector {
     }
 
     var isAtRest: Bool {
-        !isRestarting && !injections.values.contains { [.beginning, .undoing].contains($0.state) }
+        !isRestarting && injections.values.allSatisfy { [.off, .on, .stuck].contains($0.state) }
+    }
+
+    func targets(_ node: Int) -> Bool {
+        injections.values.contains {
+            ![.off, .waiting].contains($0.state) && $0.nodes.contains(node)
+        }
     }
 
     // MARK: Steps
 
     func set(_ faults: TroubledWay.Faults, of way: ChaosWay) {
         let old = wayFaults.updateValue(faults, forKey: way) ?? []
-        for fault in faults { want(injection(of: fault, on: way), 1) }
+        for fault in faults {
+            want(injection(of: fault, on: way), 1, flaps: fault.fault == .flapping)
+        }
         for fault in old { want(injection(of: fault, on: way), -1) }
     }
 
@@ -137,6 +152,7 @@ final class CommandInjector: FaultInjector {
 
     func take(_ page: ClusterPage?, of node: Int) {
         pages[node] = page
+        if page?.isReady == true { recovering.remove(node) }
         for (way, faults) in wayFaults {
             for fault in faults where (injection(of: fault, on: way)?.successCount ?? 0) > 0 {
                 guard fault.fault != .partition || isDown(way) || isDown(way.back) else { continue }
@@ -162,9 +178,11 @@ final class CommandInjector: FaultInjector {
         switch disturbance.fault.subject {
         case .connections: return disturbance.ways.compactMap { injection(of: disturbance, on: $0) }
         case .nodes:
-            return disturbance.nodes.map { cluster.nodes[$0] }.compactMap {
-                injection(
-                    of: disturbance, " of \($0.name)", ["{node}": $0.name, "{host}": $0.host])
+            return disturbance.nodes.compactMap {
+                let node = cluster.nodes[$0]
+                return injection(
+                    of: disturbance, " of \(node.name)",
+                    ["{node}": node.name, "{host}": node.host], nodes: [$0])
             }
         default:
             let link = cluster.testLinks[disturbance.link].name
@@ -177,11 +195,12 @@ final class CommandInjector: FaultInjector {
         let (from, to) = (cluster.nodes[first], cluster.nodes[second])
         return injection(
             of: disturbance, " from \(from.name) to \(to.name)",
-            ["{from}": from.name, "{from_host}": from.host, "{to}": to.name, "{to_host}": to.host])
+            ["{from}": from.name, "{from_host}": from.host, "{to}": to.name, "{to_host}": to.host],
+            nodes: [first, second])
     }
 
     private func injection(
-        of disturbance: Disturbance, _ place: String, _ names: [String: String]
+        of disturbance: Disturbance, _ place: String, _ names: [String: String], nodes: [Int] = []
     ) -> Injection? {
         guard let fault = disturbance.fault.commandName, let pair = file.commands(of: fault) else {
             return nil
@@ -202,25 +221,64 @@ final class CommandInjector: FaultInjector {
             commands.begin,
             UndoJournal.Entry(
                 number: number, what: fault.rawValue + place, undo: commands.undo, folder: folder,
-                timeoutMilliseconds: file.timeout.wholeMilliseconds))
+                timeoutMilliseconds: file.timeout.wholeMilliseconds), nodes: nodes)
         return injections[key]
     }
 
-    private func want(_ injection: Injection?, _ change: Int) {
+    private func want(_ injection: Injection?, _ change: Int, flaps: Bool = false) {
         guard let injection else { return }
+        if injection.stepCount == 0 {
+            // An earlier step's success is no evidence for this one.
+            if !(flaps && injection.isFlapping) { injection.successCount = 0 }
+            injection.isFlapping = flaps
+        }
         injection.stepCount += change
         advance(injection)
     }
 
     private func advance(_ injection: Injection) {
-        let (journal, command, entry) = (journal, injection.command, injection.entry)
         let begins = injection.stepCount > 0 && !hasFailed
         guard injection.state == (begins ? .off : .on) else { return }
+        // The later cuts of a flapping connection keep their pace.
+        guard begins, !injection.isFlapping || injection.successCount == 0 else {
+            return run(injection, begins: begins)
+        }
+        injection.state = .waiting
+        let deadline = front.elapsed + file.timeout + Self.recoveryMax
+        // Steps that end in this same tick come first.
+        front.schedule(after: .zero) { self.beginOnceRecovered(injection, by: deadline) }
+    }
+
+    /// What is left of the ended steps. A new fault on top of it could cost the quorum.
+    private var aftermath: String? {
+        let ending = injections.values.filter {
+            $0.state == .undoing || $0.state == .beginning && $0.stepCount == 0
+        }
+        if let what = ending.map(\.entry.what).min() { return "\(what) is not undone" }
+        let node = recovering.filter { !targets($0) }.min()
+        return node.map { "\(cluster.nodes[$0].name) is not ready again" }
+    }
+
+    private func beginOnceRecovered(_ injection: Injection, by deadline: Duration) {
+        guard injection.stepCount > 0, !hasFailed else { return injection.state = .off }
+        guard let aftermath else { return run(injection, begins: true) }
+        guard front.elapsed < deadline else {
+            (injection.state, hasFailed) = (.off, true)
+            return onFailure("\(injection.entry.what) cannot begin: \(aftermath)")
+        }
+        front.schedule(after: .milliseconds(50)) {
+            self.beginOnceRecovered(injection, by: deadline)
+        }
+    }
+
+    private func run(_ injection: Injection, begins: Bool) {
+        let (journal, command, entry) = (journal, injection.command, injection.entry)
         injection.state = begins ? .beginning : .undoing
         front.inbox.work {
             begins ? journal.begin(command, entry) : journal.undo(entry)
         } then: { [self] failure in
             injection.state = begins ? .on : failure == nil ? .off : .stuck
+            if !begins { recovering.formUnion(injection.nodes) }
             if let failure {
                 hasFailed = true
                 onFailure(failure)

@@ -56,7 +56,7 @@ final class DeployedChaos {
             run.abort(reason)
         }
         injector.onFailure = abort
-        live?.start(onHarm: abort)
+        live?.start(isTargeted: injector.targets, onHarm: abort)
         let isHealthy = front.run(for: .seconds(30)) {
             run.view.leader != nil && areAllReady && live?.isWatching != false
         }

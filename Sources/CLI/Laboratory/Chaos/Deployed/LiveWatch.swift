@@ -22,10 +22,15 @@ final class LiveWatch {
     private var failureCount = 0.0
     /// By shard, the last time at which a node served it.
     private var servedAt: [UInt32: Duration] = [:]
+    /// By node, since when its metrics are missing although it is ready and without a fault.
+    private var unreadSince: [Int: Duration] = [:]
+    private var isTargeted: (Int) -> Bool = { _ in false }
     /// Called once.
     private var onHarm: ((String) -> Void)?
 
     private static let interval = Duration.milliseconds(500)
+    /// Beyond the outage limit, as a busy node may miss some readings.
+    private static let unreadGrace = Duration.seconds(20)
 
     init(_ cluster: DeployedCluster, _ limits: Limits, _ front: RealFront) {
         (self.cluster, self.limits, self.front) = (cluster, limits, front)
@@ -34,8 +39,8 @@ final class LiveWatch {
     /// Whether it has every node's counters, from which failures count.
     var isWatching: Bool { readings.count == cluster.nodes.count }
 
-    func start(onHarm: @escaping (String) -> Void) {
-        self.onHarm = onHarm
+    func start(isTargeted: @escaping (Int) -> Bool, onHarm: @escaping (String) -> Void) {
+        (self.isTargeted, self.onHarm) = (isTargeted, onHarm)
         for node in cluster.nodes.indices { read(node) }
     }
 
@@ -58,14 +63,30 @@ final class LiveWatch {
         let peer = front.readyNodes.first { $0 != node }.map { cluster.nodes[$0].admin }
         let query = PercentCoding.query([("node", cluster.nodes[node].name), ("page", "metrics")])
         front.inbox.work { () -> [UInt8]? in
-            let answer =
-                (try? LocalHTTP.get("/metrics", from: own, seconds: 1))
-                ?? peer.flatMap { try? LocalHTTP.get("/admin/peer?" + query, from: $0, seconds: 1) }
+            let direct = try? LocalHTTP.get("/metrics", from: own, seconds: 1)
+            if let direct, direct.status == 200 { return direct.body }
+            let answer = peer.flatMap {
+                try? LocalHTTP.get("/admin/peer?" + query, from: $0, seconds: 1)
+            }
             return answer?.status == 200 ? answer?.body : nil
         } then: { [self] text in
             if let text { count(text, of: node) }
+            noteReading(of: node, isMissing: text == nil)
             if onHarm != nil { front.schedule(after: Self.interval) { self.read(node) } }
         }
+    }
+
+    private func noteReading(of node: Int, isMissing: Bool) {
+        guard isMissing, front.readyNodes.contains(node), !isTargeted(node) else {
+            return unreadSince[node] = nil
+        }
+        let (since, limit) = (unreadSince[node] ?? front.elapsed, limits.outage + Self.unreadGrace)
+        unreadSince[node] = since
+        guard front.elapsed - since > limit else { return }
+        onHarm?(
+            "live payments are not watched: \(cluster.nodes[node].name) has given no metrics for "
+                + ChaosText.time(limit))
+        stop()
     }
 
     private func count(_ text: [UInt8], of node: Int) {

@@ -58,6 +58,17 @@ final class UndoJournal: Sendable {
         return journal
     }
 
+    /// Held by the one run that injects faults: those of two could cost the quorum.
+    static func takeTurn() throws(CommandFailure) -> FileLock {
+        try Files.makeFolder(parent)
+        guard let lock = try FileLock(parent + "/steps.lock") else {
+            throw CommandFailure(
+                .tryAgain, "another run with steps is still playing",
+                remedy: "wait for it, or end it: sunny chaos abort")
+        }
+        return lock
+    }
+
     /// Those of this user whose harness has ended.
     static func abandoned() throws(CommandFailure) -> [UndoJournal] {
         var found: [UndoJournal] = []
@@ -101,12 +112,16 @@ final class UndoJournal: Sendable {
             fsync(descriptor)
             close(descriptor)
         }
-        return run(command, entry).map { "the command for \(entry.what) \($0)" }
+        return run(command, entry, in: entry.folder).map { "the command for \(entry.what) \($0)" }
     }
 
     /// Blocks. Returns the reason of a failure.
     func undo(_ entry: Entry) -> String? {
-        if let failure = run(entry.undo, entry) { return "the undo of \(entry.what) \(failure)" }
+        // A crashed job's checkout may be gone, and many undos need nothing from it.
+        let folder = Files.exists(entry.folder) ? entry.folder : path
+        if let failure = run(entry.undo, entry, in: folder) {
+            return "the undo of \(entry.what) \(failure)"
+        }
         Files.remove("\(path)/\(entry.number).json")
         return nil
     }
@@ -130,11 +145,11 @@ final class UndoJournal: Sendable {
     /// The command has a session of its own, so Ctrl-C does not cut it short. Its deadline and its
     /// lock are kept by other processes than the harness: after a crash it still ends in time, with
     /// all its children, and its undo waits for that.
-    private func run(_ command: [String], _ entry: Entry) -> String? {
+    private func run(_ command: [String], _ entry: Entry, in folder: String) -> String? {
         let log = "\(path)/\(entry.number).log"
         let seconds = Double(entry.timeoutMilliseconds) / 1000
         let wrapper = [
-            "--chdir", entry.folder, "flock", "--close", "\(path)/\(entry.number).lock", "timeout",
+            "--chdir", folder, "flock", "--close", "\(path)/\(entry.number).lock", "timeout",
             "--signal=KILL", "\(seconds)",
         ]
         Files.remove(log)
