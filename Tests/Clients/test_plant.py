@@ -407,7 +407,7 @@ def test_a_bug_for_the_gateway_brings_its_rooms_and_their_packages(repository, f
         "GRDB.swift",
         'name: "CSwiftHooks"',
         '"gatewayMutants"',
-        'dependencies: ["Primitives", "Payments", "Connectors", "Clearing", "Simulator"]',
+        'dependencies: ["Primitives", "Payments", "Connectors", "Clearing", "Chaos", "Simulator"]',
     ]:
         assert text in written
     assert "swift-log" not in written

@@ -411,6 +411,8 @@ def package_manifest(manifest: str, runners: dict[str, list[str]], rooms: list[s
     pieces = [piece(manifest, r"let strict: \[SwiftSetting\] = \[")]
     if any("settings: strictMemory" in row for row in targets):
         pieces.append(piece(manifest, r"let strictMemory: \[SwiftSetting\] =\s*strict \+ \["))
+    if any("settings: unoptimized" in row for row in targets):
+        pieces.append(piece(manifest, r"let unoptimized: \[SwiftSetting\] =\s*strict \+ \["))
     pieces += shared
     for name, uses in runners.items():
         names = ", ".join(f'"{use}"' for use in uses)
