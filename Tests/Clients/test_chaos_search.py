@@ -24,7 +24,9 @@ def test_every_regression_passes() -> None:
 
 @pytest.mark.long
 def test_mixed_seeds_keep_every_promise(tmp_path: Path) -> None:
-    done = run("chaos", "search", "--seeds", "1..12", "--to", tmp_path, "-o", "json", timeout=1200)
+    done = run(
+        "chaos", "search", "--seeds", "1..12", "--into", tmp_path, "-o", "json", timeout=1200
+    )
     report = json.loads(done.stdout)
     assert (report["seeds"], report["failures"]) == (12, [])
     assert len(report["faults"]) > 15
@@ -41,7 +43,7 @@ def test_a_failure_shrinks_to_a_file_that_fails_alike(tmp_path: Path) -> None:
         "steps: [{fault: backup, at: 1s}, {fault: acquirer-slow, by: 3s, at: 0s, for: 4s},\n"
         "  {fault: kill, target: node 1, at: 2s, for: 1s}]\n"
     )
-    done = run("chaos", "shrink", path, "--to", small, timeout=600)
+    done = run("chaos", "shrink", path, "--into", small, timeout=600)
     assert done.returncode == 0, done.stderr
     assert "backup" not in small.read_text()
     [verdict] = play(small)
@@ -58,7 +60,7 @@ def kill_children(parent: int) -> None:
 
 
 def test_a_plan_whose_process_dies_is_shrunk_too(tmp_path: Path) -> None:
-    words = ["chaos", "search", "--seeds", "1..99", "--first", "--jobs", "1", "--to", tmp_path]
+    words = ["chaos", "search", "--seeds", "1..99", "--first", "--jobs", "1", "--into", tmp_path]
     with subprocess.Popen(
         [f"{binary()}-lab", *words, "-o", "json"], stdout=subprocess.PIPE
     ) as search:

@@ -10,7 +10,7 @@ struct ChaosSearchCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny chaos search --for 10m
-              sunny chaos search --seeds 1..3000 --to found
+              sunny chaos search --seeds 1..3000 --into found
 
             Each seed draws a cluster, links, workloads, operations and faults, which run in \
             virtual time. The first plan with each symptom is shrunk, and written as seed-N.yaml. \
@@ -27,7 +27,9 @@ struct ChaosSearchCommand: ParsableCommand {
     @Option(help: "The seeds: 1..3000. [default: from a random one on]", transform: SeedRange.read)
     var seeds: ClosedRange<UInt64>?
 
-    @Option(help: "The folder for the scenarios of failures.", completion: .directory)
+    @Option(
+        name: .customLong("into"), help: "The folder for the scenarios of failures.",
+        completion: .directory)
     var to = "."
 
     @Flag(help: "End the search at its first failure.")
@@ -55,7 +57,7 @@ struct ChaosSearchCommand: ParsableCommand {
         guard access(to + "/.", W_OK) == 0 else {
             throw CommandFailure(
                 .usage, "no scenario can be written here", at: to,
-                remedy: "name a writable folder: --to FOLDER")
+                remedy: "name a writable folder: --into FOLDER")
         }
         let range = seeds ?? UInt64.random(in: 1...999_999_999)...UInt64.max
         let search = SeedSearch(
@@ -75,7 +77,7 @@ struct ChaosShrinkCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny simulate billing --seed 42 --print >mine.yaml
-              sunny chaos shrink mine.yaml --to small.yaml
+              sunny chaos shrink mine.yaml --into small.yaml
 
             Removes steps, workloads, links and settings for as long as the same invariant \
             (promise) is violated in virtual time.
@@ -84,7 +86,9 @@ struct ChaosShrinkCommand: ParsableCommand {
     @Argument(help: "A scenario's name, or its file.")
     var scenario: String
 
-    @Option(help: "The file to write.", completion: .file(extensions: ["yaml"]))
+    @Option(
+        name: .customLong("into"), help: "The file to write.",
+        completion: .file(extensions: ["yaml"]))
     var to: String
 
     @Option(help: "The random seed. It overrides the scenario's own seed.")
@@ -97,7 +101,7 @@ struct ChaosShrinkCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func validate() throws {
-        guard to.hasSuffix(".yaml") else { throw ValidationError("--to takes a file NAME.yaml") }
+        guard to.hasSuffix(".yaml") else { throw ValidationError("--into takes a file NAME.yaml") }
     }
 
     func run() throws {
