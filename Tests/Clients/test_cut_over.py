@@ -450,6 +450,10 @@ def test_retention_takes_an_address_out_of_findings_and_shares(tmp_path: Path) -
         paths = ("moves/current", "moves/current/findings")
         return [b"lovelace" in move.shop.send("GET", it).body for it in paths]
 
+    def is_settled() -> bool:
+        accounts = operate(demo, "settlement", "list").get("accounts", [])
+        return any(sums["payments"] for it in accounts for sums in it["sums"])
+
     fresh = ProcessorDemo(tmp_path / "demo", "stripe:merchant")
     with running_demo(fresh) as demo, hook_server() as hooks:
         move = Move(demo, hooks)
@@ -460,8 +464,11 @@ def test_retention_takes_an_address_out_of_findings_and_shares(tmp_path: Path) -
         move.shop.call("DELETE", "customers/lovelace%40example.com")
         assert shown() == [True, True]
         # Customers age by the stamps of payments that have outlived the period.
-        move.merchant.pay(1000)
+        move.merchant.pay(1234)
+        # The capture and the batch follow by themselves, and would be too young after the jump.
+        eventually(lambda: "capture" in [it.kind for it in demo.processor("stripe").lines(1234)])
         operate(demo, "clock", "advance", "3d")
+        eventually(is_settled, within=60)
         age("--dir", demo.folder)
         for kind in ("customers", "payments"):
             operate(demo, *RETENTION, "set", kind, 540, "--yes")
