@@ -74,11 +74,11 @@ def finder_and_world(bug):
     return finder, world or AMOUNT
 
 
-def play(programs: Path, number: int, finder: str, amount: str, seconds: float):
+def play(programs: Path, number: int, finder: str, amount: str, seconds: float, *seed: str):
     """The finding, or None; the last place searched; and the seconds."""
     begun = time.monotonic()
     program = programs / program_of(finder)
-    command = ["stdbuf", "-oL", str(program), str(number), finder.replace(" ", "-"), amount]
+    command = ["stdbuf", "-oL", str(program), str(number), finder.replace(" ", "-"), amount, *seed]
     environment = {"SWIFT_BACKTRACE": "enable=no"}
     try:
         done = subprocess.run(
@@ -98,6 +98,16 @@ def play(programs: Path, number: int, finder: str, amount: str, seconds: float):
     if done.returncode in TRAPS:
         return trap(done.stderr), where, took
     return None, f"{where}, ended with code {done.returncode}", took
+
+
+def search(programs: Path, number: int, finder: str, amount: str, seconds: float):
+    """As `play`, but a seed of the gateway counts only if it is clean without the bug."""
+    found, where, took = play(programs, number, finder, amount, seconds)
+    if found and finder == plant.GATEWAY_FINDER:
+        accused, end, _ = play(programs, 0, finder, amount, seconds, where.removeprefix("seed "))
+        if end != "played":
+            return None, f"{where} also fails without the bug: {accused or end}", took
+    return found, where, took
 
 
 def trap(text: str) -> str:
@@ -151,7 +161,7 @@ def main() -> int:
         for bug in wanted:
             finder, world = finder_and_world(bug)
             seconds = SEARCH_SECONDS if world == "mixed" else options.seconds
-            runs.append((bug, pool.submit(play, programs, bug.number, finder, world, seconds)))
+            runs.append((bug, pool.submit(search, programs, bug.number, finder, world, seconds)))
         for bug, run in runs:
             found, where, took = run.result()
             if found is None:

@@ -5,12 +5,13 @@ import Simulator
 
 // Looks for one planted bug in the whole gateway, until a promise is broken.
 //
-//     gatewayMutants BUG simulate-gateway COUNT
-//     gatewayMutants BUG simulate-gateway jurisdictions
+//     gatewayMutants BUG simulate-gateway COUNT [SEED]
+//     gatewayMutants BUG simulate-gateway jurisdictions [SEED]
 //
 // Plays so many seeds of the first two worlds, or seeds of one world without end; where there is no
 // bug, so many of the two, and of the others a third. Prints each seed before it is played, since a
 // trap finds a bug as well. Then prints the finding and exits with 3; with 0 without one.
+// With SEED it plays only that seed, of the same worlds with a bug as without.
 
 /// A world that seeds are played of.
 private enum PlayedWorld: String, CaseIterable {
@@ -86,8 +87,8 @@ private enum PlayedWorld: String, CaseIterable {
     case mixed
 
     /// The worlds of a seed, where a bug names none.
-    static func ofSeed(_ seed: UInt64, hasBug: Bool) -> [PlayedWorld] {
-        seed.isMultiple(of: 3) && !hasBug ? allCases : [.contention, .balance]
+    static func ofSeed(_ seed: UInt64, playsAll: Bool) -> [PlayedWorld] {
+        seed.isMultiple(of: 3) && playsAll ? allCases : [.contention, .balance]
     }
 
     func violation(_ seed: UInt64) -> String? {
@@ -174,19 +175,25 @@ private enum PlayedWorld: String, CaseIterable {
 enum GatewayMutants {
     static func main() {
         let arguments = CommandLine.arguments.dropFirst()
-        guard arguments.count == 3, let number = Int(arguments[1]),
+        guard (3...4).contains(arguments.count), let number = Int(arguments[1]),
             arguments[2] == "simulate-gateway"
         else { usage() }
         let world = PlayedWorld(rawValue: arguments[3])
         guard let seedCount = world == nil ? UInt64(arguments[3]) : .max, seedCount > 0 else {
             usage()
         }
+        let only = arguments.dropFirst(3).first.map { text in
+            guard let seed = UInt64(text) else { usage() }
+            return seed
+        }
+        let playsAll = number == 0 && only == nil
         // No thread has been started that could read it meanwhile.
         plantedBug = number
-        for seed in 1...seedCount {
+        for seed in (only ?? 1)...(only ?? seedCount) {
             print("seed \(seed)")
-            for world in world.map({ [$0] }) ?? PlayedWorld.ofSeed(seed, hasBug: number > 0) {
+            for world in world.map({ [$0] }) ?? PlayedWorld.ofSeed(seed, playsAll: playsAll) {
                 guard let violation = world.violation(seed) else { continue }
+                print("violated: \(violation)")
                 print("found \(PlanOutcome(failure: violation).symptoms[0])")
                 exit(3)
             }
@@ -194,7 +201,7 @@ enum GatewayMutants {
     }
 
     private static func usage() -> Never {
-        print("usage: gatewayMutants BUG simulate-gateway COUNT|WORLD")
+        print("usage: gatewayMutants BUG simulate-gateway COUNT|WORLD [SEED]")
         exit(64)
     }
 }

@@ -8,16 +8,19 @@ enum MixedSearch {
     /// A person can still read a scenario of this length.
     private static let stepCountMax = 5
 
-    /// Nil also for a planted bug's failure that stays too long, so that the search goes on.
+    /// Nil also for a planted bug's failure that stays too long, and for a plan that also fails
+    /// without the bug, so that the search goes on.
     static func finding(of seed: UInt64) -> String? {
         guard let symptom = symptoms(of: .mixed(seed: seed)).first else { return nil }
         guard plantedBug > 0 else { return symptom }
+        guard symptoms(of: .mixed(seed: seed), bug: 0).isEmpty else { return nil }
         let plan = PlanShrinker.shrink(.mixed(seed: seed)) { symptoms(of: $0).contains(symptom) }
         print(ScenarioWriter.text(plan))
-        return plan.steps.count <= stepCountMax ? symptom : nil
+        return plan.steps.count <= stepCountMax && symptoms(of: plan, bug: 0).isEmpty
+            ? symptom : nil
     }
 
-    private static func symptoms(of plan: ChaosScenario) -> [String] {
+    private static func symptoms(of plan: ChaosScenario, bug: Int = plantedBug) -> [String] {
         // Swift hides `fork` because of threads. Between two worlds there is only this one.
         let fork = unsafeBitCast(dlsym(nil, "fork"), to: (@convention(c) () -> pid_t).self)
         var ends: [Int32] = [0, 0]
@@ -27,6 +30,7 @@ enum MixedSearch {
             exit(64)
         }
         if child == 0 {
+            plantedBug = bug
             let text = outcome(of: plan).symptoms.joined(separator: "\n")
             _exit(write(ends[1], text, text.utf8.count) < 0 ? 1 : 0)
         }
