@@ -11,17 +11,17 @@ import Testing
             "jump of the wall clock", "silence", "late answer", "duplicate answer",
             "disconnect before", "disconnect after", "delay",
         ]
-        var (hashes, expiredHoldCount) = (Set<UInt64>(), 0)
+        var hashes = Set<UInt64>()
         for seed in 1...60 as ClosedRange<UInt64> {
             let verdict = try GatewayScenario.run(seed: seed)
             #expect(hashes.insert(verdict.traceHash).inserted, "seed \(seed)")
             #expect(verdict.violations.isEmpty, "seed \(seed)")
             #expect(verdict.paymentCount > 0, "seed \(seed)")
             guard seed <= 12 else { continue }
-            expiredHoldCount += verdict.expiredHoldCount
+            #expect(verdict.expiredHoldCount > 0, "seed \(seed)")
             unseen.subtract(verdict.faultCounts.filter { $0.value > 0 }.keys)
         }
-        #expect(unseen == [] && expiredHoldCount >= 12)
+        #expect(unseen == [])
     }
 
     @Test("an uncaptured hold is released in time, and never before", .tags(.long))

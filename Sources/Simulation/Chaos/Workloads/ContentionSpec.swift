@@ -6,11 +6,25 @@ extension WorkloadSpec {
             PlanOption("rivals", .flag, "false leaves each payment to its client"),
             PlanOption("lookers", .number(0...20), "programs that keep reading at one node each"),
             PlanOption("asked_nodes", .number(1...9), "all requests go to the first nodes"),
+            PlanOption("founding", .flag, "clients and steps begin before the cluster is founded"),
             PlanOption(
                 "flaw", .choice(["stale-looks", "fresh-keys"]),
                 "a mistake of the clients, which the checks have to find"),
-        ], sizeMax: 1000, refusal: testCardRefusal,
+        ], sizeMax: 1000, refusal: { testCardRefusal($0, $1) ?? foundingRefusal($0, $1) },
         fit: { workload, _, dice in workload.size = dice.draw(1...3) })
+
+    private static func foundingRefusal(_ workload: WorkloadPlan, _ plan: ChaosScenario)
+        -> PlanRefusal?
+    {
+        let load = plan.load
+        let needsSetUp =
+            load.workloads.count > 1 || plan.cluster.hasProcessors || plan.has(.restore)
+            || load.subscriptionCount + load.deviceCount + load.storedMegabytes > 0
+        guard workload.options.flag("founding"), needsSetUp else { return nil }
+        return PlanRefusal(
+            "other workloads, processors and a restore need their set-up on a founded cluster",
+            remedy: "remove founding, or play contention alone at an ISO 8583 host")
+    }
 
     @Sendable static func testCardRefusal(_ workload: WorkloadPlan, _ plan: ChaosScenario)
         -> PlanRefusal?

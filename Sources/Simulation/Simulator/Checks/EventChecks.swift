@@ -46,7 +46,9 @@ final class EventChecks {
 
     func open() throws {
         shop?.start()
-        guard !run.scenario.firstVersion.supports(.events) else { return try awaitEvents() }
+        guard run.scenario.meetsFounding || !run.scenario.firstVersion.supports(.events) else {
+            return try awaitEvents()
+        }
         run.world.spawn("the events") { [self] in
             try awaitEvents()
             early = Set(try GatewaySnapshot.read(run.gateway).payments.map(\.id))
@@ -55,7 +57,7 @@ final class EventChecks {
 
     private func awaitEvents() throws {
         try run.desk.wait("the start of events") {
-            shop?.isListening != false
+            shop?.isListening != false && run.gateway.topology.isFounded
                 && run.gateway.nodes.allSatisfy { $0.topology?.version.supports(.events) ?? true }
         }
         isOpen = true

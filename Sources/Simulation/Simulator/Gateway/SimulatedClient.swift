@@ -54,6 +54,8 @@ package final class SimulatedClient {
     var asksForFlexibleHolds = true
     /// False in a world that does not last until holds expire.
     var forgetsHolds = true
+    /// Leaves its next new hold that no rival shares to expire.
+    var forgetsNextHold = false
     /// Divides the pauses between its requests.
     var haste = 1
     /// After so many tries of a request the client abandons its payment.
@@ -184,6 +186,10 @@ package final class SimulatedClient {
 
     private func actOnHold(_ record: PaymentRecord) {
         // Some holds are forgotten, and end by time.
+        if forgetsNextHold, !record.isShared {
+            forgetsNextHold = false
+            return beginPayment()
+        }
         if forgetsHolds, sender.random.chance(1, in: 5) { return beginPayment() }
         holdStepCount += 1
         let left = record.authorized - (record.capturedAmount ?? 0)

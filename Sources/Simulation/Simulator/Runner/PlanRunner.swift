@@ -57,6 +57,17 @@ struct PlanRunner {
         gateway.start(joins: run.joins)
         run.counterparts.start()
         countTrouble(since: .zero)
+        if !run.scenario.meetsFounding { try awaitFounding() }
+        let filler = ShardFiller(gateway, megabytes: run.scenario.load.storedMegabytes)
+        try run.desk.wait("the stored data") { filler.isDone }
+        for processor in run.counterparts.processors { try processor.giveCredentials() }
+        try run.events.open()
+        try inEachWorkload("open") { if !awaitsUpgrade($0) { try $0.open() } }
+        for server in hookServers { server.testClock = { [unowned run] in run.calendar.now } }
+        try run.operations.prepare()
+    }
+
+    private func awaitFounding() throws {
         let founders = gateway.nodes.prefix(run.scenario.cluster.founderCount ?? .max)
         try SimulatedOperator(gateway: gateway, pauseMax: Self.tick).wait("the start") {
             try founders.allSatisfy {
@@ -65,13 +76,6 @@ struct PlanRunner {
             } && gateway.edges.allSatisfy(\.isReady)
         }
         try run.awaitVersion()
-        let filler = ShardFiller(gateway, megabytes: run.scenario.load.storedMegabytes)
-        try run.desk.wait("the stored data") { filler.isDone }
-        for processor in run.counterparts.processors { try processor.giveCredentials() }
-        try run.events.open()
-        try inEachWorkload("open") { if !awaitsUpgrade($0) { try $0.open() } }
-        for server in hookServers { server.testClock = { [unowned run] in run.calendar.now } }
-        try run.operations.prepare()
     }
 
     private func awaitsUpgrade(_ workload: any Workload) -> Bool {

@@ -83,6 +83,9 @@ extension ClusterVersion {
 }
 
 extension ChaosScenario {
+    /// Whether the load and the steps begin with the nodes' first start.
+    var meetsFounding: Bool { load.workloads.contains { $0.options.flag("founding") } }
+
     /// The cluster version at the start. The first release has only cards at a host.
     var firstVersion: ClusterVersion {
         guard has(.upgrade) else { return .newest }

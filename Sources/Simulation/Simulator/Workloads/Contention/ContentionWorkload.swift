@@ -43,6 +43,8 @@ final class ContentionWorkload: Workload {
         let clients = (0..<(plan.options.number("clients") ?? 4)).map { _ in
             group.makeClient(paymentCount: paymentCount, contends: contends)
         }
+        // By chance alone, no hold would expire in some seeds.
+        for client in clients.dropFirst() { client.forgetsNextHold = plan.isAimed }
         for client in clients { client.start() }
         for _ in 0..<(contends ? 2 : 0) {
             rivals.append(SimulatedRival(group.makeSender("r"), clients: clients))

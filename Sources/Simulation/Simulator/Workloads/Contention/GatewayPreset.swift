@@ -24,6 +24,7 @@ public struct GatewayPreset {
             .contention, size: options.paymentCount,
             options: [
                 "aimed": options.hasFaults ? "true" : nil, "clients": "\(options.clientCount)",
+                "founding": options.hasFaults ? "true" : nil,
                 "rivals": options.contends ? nil : "false", "flaw": options.flaw?.rawValue,
                 "lookers": options.lookerCount > 0 ? "\(options.lookerCount)" : nil,
                 "asked_nodes": options.askedNodeCount.map { "\($0)" },
