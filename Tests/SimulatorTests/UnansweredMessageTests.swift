@@ -30,7 +30,7 @@ extension ScriptedRun {
     }
 }
 
-/// What a merchant and a host see, message by message, when the host does not answer in time.
+/// Checks each message to a merchant and to a host, when the host does not answer in time.
 @Suite struct UnansweredMessageTests {
     @Test("a script's wrong expectation is a violation")
     func wrongScript() throws {

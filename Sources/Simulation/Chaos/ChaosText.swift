@@ -78,7 +78,7 @@ extension ChaosStep {
             case .payments(let count): "After \(count) payments"
             case .when(let condition): "On \"\(condition.rawValue)\""
             }
-        let whom =
+        let targets =
             switch fault.subject {
             case .nodes: " of \(target)"
             case .connections where target.isShape: " between \(target)"
@@ -95,7 +95,7 @@ extension ChaosStep {
             link.map { ", at \($0)" }, messages.map { ", messages: \($0)" },
             code.map { ", code \($0)" }, count.map { ", up to \($0) times" },
         ]
-        return "\(moment): \(fault.rawValue)\(whom)\(measure)\(time)"
+        return "\(moment): \(fault.rawValue)\(targets)\(measure)\(time)"
             + "\(details.compactMap { $0 }.joined()). It \(fault.summary)."
     }
 }

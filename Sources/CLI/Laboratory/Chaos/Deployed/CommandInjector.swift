@@ -249,7 +249,7 @@ final class CommandInjector: FaultInjector {
         front.schedule(after: .zero) { self.beginOnceRecovered(injection, by: deadline) }
     }
 
-    /// What is left of the ended steps. A new fault on top of it could cost the quorum.
+    /// The remaining effects of ended steps. A new fault on top of them could cost the quorum.
     private var aftermath: String? {
         let ending = injections.values.filter {
             $0.state == .undoing || $0.state == .beginning && $0.stepCount == 0
