@@ -36,10 +36,28 @@ struct PaymentCommands {
         let actor = shard.onLoop { [id = order.payment] in $0.transaction(id) }
         let reply = await actor.decideAndCommit(&order)
         shard.onLoop { $0.passivate(actor) }
+        if reply.awaitsExpiry { return await refuseAfterExpiry(order.payment) }
         if case .outcome(.declined(let payment, let attempt), _) = reply {
             await shard.declines.add(
                 payment.attempts[attempt].start.method.instrument, of: context.merchant)
         }
+        return reply
+    }
+
+    /// Ends an overdue hold before its timer does, so that a capture's refusal shows that end.
+    @inline(never)
+    private func refuseAfterExpiry(_ id: PaymentID) async -> CommandReply {
+        let actor = shard.onLoop { $0.transaction(id) }
+        await actor.expire()
+        await actor.hold()
+        var reply = CommandReply.failure(.unavailable)
+        if let payment = await context.payment(id), payment.statusName != .requiresCapture {
+            let refusal = Refusal.unexpectedStatus(operation: .capture, status: payment.statusName)
+            if await shard.store(refusal, of: id, under: key) {
+                reply = .outcome(.refused(refusal, payment), replayOf: nil)
+            }
+        }
+        await actor.release()
         return reply
     }
 
@@ -341,5 +359,14 @@ extension CommandContext {
 extension Refusal.StatusName {
     var takesMethod: Bool {
         self == .requiresPaymentMethod || self == .requiresConfirmation
+    }
+}
+
+extension CommandReply {
+    /// Whether it refuses the capture of a hold that is overdue, and that its timer has not ended.
+    var awaitsExpiry: Bool {
+        guard case .outcome(.refused(.unexpectedStatus(.capture, .canceled), let payment), _) = self
+        else { return false }
+        return payment?.statusName == .requiresCapture
     }
 }

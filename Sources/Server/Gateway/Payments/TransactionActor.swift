@@ -142,7 +142,8 @@ package actor TransactionActor: LoopActor {
             // The state passes with the next answer, so this rejection is not stored under the key.
             return .failure(.lockTimeout)
         case .failure(let refusal):
-            return await refuse(refusal, payment, order)
+            let unstored = CommandReply.outcome(.refused(refusal, payment), replayOf: nil)
+            return unstored.awaitsExpiry ? unstored : await refuse(refusal, payment, order)
         case .success(let events):
             let all = updates.isEmpty ? events : updates + events
             switch await commit(all, on: payment, order, participants, sendBy: sendBy) {
