@@ -1,21 +1,36 @@
+import Cluster
+import Environment
+import Gateway
 import Linearizability
+import Node
 import Payments
+import Primitives
 
 /// The payments that a counterpart has changed after Sunny's answer. `PaymentModel` has no such
 /// step, so `MoneyChecks` judges these changes, by the counterpart's journal.
-struct Revisions {
+// Proof: a world and all its loops run on one thread.
+final class Revisions: @unchecked Sendable {
     /// By their orders: those with a refused or unasked capture.
-    private let ofCaptures: Set<String>
+    private var ofCaptures: Set<String> = []
     /// Those with a failed refund or a dispute.
-    private let ofRefunds: Set<String>
+    private var ofRefunds: Set<String> = []
 
-    init(_ payments: [Payment]) {
-        func orders(where isRevised: (Payment) -> Bool) -> Set<String> {
-            Set(payments.filter(isRevised).flatMap { $0.terms.metadata.map(\.value) })
+    init(_ run: SimulationRun) {
+        // The final books lack the changes that a restore has lost.
+        guard run.gateway.archive != nil else { return }
+        run.adjust { [self] configuration in
+            configuration.furtherServices = { [earlier = configuration.furtherServices] in
+                earlier($0) + [Listener(self, $0)]
+            }
         }
-        ofCaptures = orders(where: \.isRevisedByProcessor)
-        ofRefunds = orders {
-            !$0.disputes.isEmpty || $0.refunds.map(\.amount).reduce(0, +) > $0.amountRefunded
+    }
+
+    func note(_ payment: Payment) {
+        let orders = payment.terms.metadata.lazy.map(\.value)
+        if payment.isRevisedByProcessor { ofCaptures.formUnion(orders) }
+        let ordered = payment.refunds.map(\.amount).reduce(0, +)
+        if !payment.disputes.isEmpty || ordered > payment.amountRefunded {
+            ofRefunds.formUnion(orders)
         }
     }
 
@@ -35,6 +50,27 @@ struct Revisions {
                     client: request.client, payment: request.payment, question: request.question,
                     answer: .shown(rest), called: request.called, returned: request.returned)
             })
+    }
+}
+
+private actor Listener: ShardService {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    private let revisions: Revisions
+    private let shard: ShardGateway
+
+    init(_ revisions: Revisions, _ shard: ShardGateway) {
+        (self.revisions, self.shard, loop) = (revisions, shard, shard.loop)
+    }
+
+    nonisolated func committed(_ events: [ShardEvent]) {
+        for case .payment(let scope, 1..., _) in events {
+            onLoop { listener in _ = Task { await listener.read(scope.payment) } }
+        }
+    }
+
+    private func read(_ id: PaymentID) async {
+        if let payment = await shard.replica.payment(id) { revisions.note(payment) }
     }
 }
 

@@ -143,13 +143,20 @@ package final class ClientRecorder {
         guard !isClosed else { return }
         if let first = firstAnswers[key] {
             guard first != response.body else { return }
-            let same = zip(first, response.body).prefix { $0 == $1 }.count
-            let parts = [first, response.body].map {
-                String(decoding: $0.dropFirst(max(0, same - 40)).prefix(100), as: UTF8.self)
-            }
+            let parts = first.firstDifference(from: response.body)
             world.fail("P4 \(key): a replay with other bytes: \(parts)")
         } else {
             firstAnswers[key] = response.body
+        }
+    }
+}
+
+extension [UInt8] {
+    /// The text around it, of both sides.
+    func firstDifference(from other: [UInt8]) -> [String] {
+        let same = zip(self, other).prefix { $0 == $1 }.count
+        return [self, other].map {
+            String(decoding: $0.dropFirst(Swift.max(0, same - 40)).prefix(100), as: UTF8.self)
         }
     }
 }

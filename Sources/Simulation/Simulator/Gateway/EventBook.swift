@@ -53,8 +53,9 @@ package final class EventBook {
             EventID(id)?.number == number
         else { return faults.append("event \(number) cannot be read") }
         if let known = bodies.updateValue(body, forKey: id) {
-            if known != body { faults.append("event \(number) came with another body") }
-            return
+            guard known != body else { return }
+            let parts = known.firstDifference(from: body)
+            return faults.append("event \(number) came with another body: \(type), \(parts)")
         }
         if deliveries[number] != nil { reused.append(number) }
         deliveries[number] = Delivery(

@@ -95,7 +95,17 @@ extension GatewayWorld: GatewayFront {
         let exchange = Exchange(begun: world.elapsed, answered: answered)
         loop.start(service) { [world] service in
             let response = await service.respond(to: request)
-            exchange.end(response, world.elapsed - exchange.begun)
+            let waited = world.elapsed - exchange.begun
+            guard let rest = response.rest else { return exchange.end(response, waited) }
+            var body = response.body
+            while body.count < rest.byteCount {
+                guard let part = try? await rest.part(at: body.count) else {
+                    return exchange.end(nil, .zero)
+                }
+                body += part
+            }
+            exchange.end(
+                APIResponse(status: response.status, headers: response.headers, body: body), waited)
         }
         watch(exchange) { edge.running === service }
     }

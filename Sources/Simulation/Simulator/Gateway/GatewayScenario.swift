@@ -81,7 +81,7 @@ public enum GatewayScenario {
             return Verdict(
                 seed: seed, dialect: gateway.dialect.name, traceHash: seen.traceHash,
                 stepCount: run.world.stepCount, virtualDuration: run.world.elapsed,
-                paymentCount: group.paymentCount,
+                paymentCount: workload.bookedCount ?? group.paymentCount,
                 requestCount: group.senders.reduce(0) { $0 + $1.requestCount },
                 nodeStartCount: gateway.nodeStartCount,
                 faultCounts: tally.counts.merging(workload.edgeFaults.counts, uniquingKeysWith: +),

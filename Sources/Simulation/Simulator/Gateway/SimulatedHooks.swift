@@ -18,12 +18,16 @@ final class SimulatedHooks: @unchecked Sendable {
         case failing, hanging
     }
 
+    typealias Clocks = (test: Timestamp, calm: Duration)
+
     var trouble: Trouble?
     /// Closes its hanging connections, and accepts every event from then on.
     var isHealed = false
-    /// Set in a world in which days pass.
-    var testClock: (() -> Timestamp)?
-    fileprivate var failingSince: Int64?
+    /// Set in a world in which days pass. They also apply to the `others`.
+    var clocks: (() -> Clocks)?
+    private var failingSince: Int64?
+    /// The calm time of the first acceptance since the last failure.
+    fileprivate var acceptedAt: Duration?
     /// Whether the server accepts each event at once, and only counts it.
     var onlyCounts = false
     fileprivate(set) var countedCount = 0
@@ -48,12 +52,16 @@ final class SimulatedHooks: @unchecked Sendable {
 
     /// A jump of the clock would turn a failure of seconds into one of days, after which Sunny
     /// rightly gives an event up. So the server has recovered by then.
-    fileprivate func hasFailedForDays(_ body: [UInt8]) -> Bool {
-        guard let now = testClock?().milliseconds, let created = JSONText(body)?["created"]?.integer
-        else { return false }
+    fileprivate func hasFailedForDays(_ body: [UInt8], by clocks: Clocks?) -> Bool {
+        guard let clocks, let created = JSONText(body)?["created"]?.integer else { return false }
+        let now = clocks.test.milliseconds
+        // A new leader knows of an acceptance only if its predecessor had the time to commit it.
+        if let acceptedAt, clocks.calm > acceptedAt + .seconds(5) { failingSince = nil }
         let since = min(failingSince ?? now, created * 1000)
         failingSince = since
-        return now - since > 2 * CivilDay.milliseconds
+        if now - since > 2 * CivilDay.milliseconds { return true }
+        acceptedAt = nil
+        return false
     }
 
     fileprivate enum Behavior {
@@ -110,11 +118,12 @@ struct SimulatedHookSender: WebhookSender {
             await loop.sleep(for: pause)
             (answer, isAccepted) = (.status(status), status == 200)
         }
-        guard isAccepted || hooks.hasFailedForDays(post.body) else { return answer }
+        let clocks = self.hooks.clocks?()
+        guard isAccepted || hooks.hasFailedForDays(post.body, by: clocks) else { return answer }
         // The answer may not reach a node that has ended meanwhile; the message was there.
         hooks.book.receive(event, number("Sunny-Previous-Event-Number"), post.body)
         hooks.didReceive(post.body)
-        hooks.failingSince = nil
+        hooks.acceptedAt = hooks.acceptedAt ?? clocks?.calm
         return .status(200)
     }
 

@@ -36,6 +36,9 @@ struct PlanRunner {
         var seen = run.chaos.observation(violations: found)
         seen.counts = ([run.counts, run.operations.counts] + run.workloads.map(\.counts))
             .reduce(counts) { $0.merging($1, uniquingKeysWith: +) }
+        if run.scenario.has(workload: .growth) {
+            seen.counts["virtual_second"] = Int(world.elapsed.wholeMilliseconds / 1000)
+        }
         seen.idleWorkloads = run.namedWorkloads.filter {
             found.isEmpty && !$0.workload.counts.values.contains { $0 > 0 }
         }.map(\.name)
@@ -50,8 +53,9 @@ struct PlanRunner {
         if run.scenario.cluster.hasProcessors || run.scenario.has(workload: .money)
             || refusals.contains(where: run.scenario.has)
         {
-            gateway.revisions = Revisions([])
+            gateway.revisions = Revisions(run)
         }
+        gateway.hooks.clocks = { [unowned run] in (run.calendar.now, run.gateway.calmTime) }
         // They configure the nodes.
         _ = (run.operations, run.chaos)
         gateway.start(joins: run.joins)
@@ -63,7 +67,6 @@ struct PlanRunner {
         for processor in run.counterparts.processors { try processor.giveCredentials() }
         try run.events.open()
         try inEachWorkload("open") { if !awaitsUpgrade($0) { try $0.open() } }
-        for server in hookServers { server.testClock = { [unowned run] in run.calendar.now } }
         try run.operations.prepare()
     }
 
@@ -122,7 +125,7 @@ struct PlanRunner {
         let books: Books
         (books, found, counts) = try BookClosing(run).close()
         world.note("phase: check")
-        if gateway.revisions != nil { gateway.revisions = Revisions(books.payments) }
+        for payment in books.payments { gateway.revisions?.note(payment) }
         found += try run.events.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))

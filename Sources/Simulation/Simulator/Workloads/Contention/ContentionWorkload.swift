@@ -11,6 +11,8 @@ final class ContentionWorkload: Workload {
     private var rivals: [SimulatedRival] = []
     private var lookers: [SimulatedLooker] = []
     private var expiredCount = 0
+    /// All payments in the final books, also those of the shop's back office.
+    private(set) var bookedCount: Int?
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.plan, self.run) = (plan, run)
@@ -93,6 +95,7 @@ final class ContentionWorkload: Workload {
 
     func violations(in books: Books) throws -> [String] {
         try group.audit()
+        bookedCount = books.payments.count
         expiredCount = books.payments.count { group.owns($0) && $0.isEndedByTime }
         return group.violations(in: books, expiryMax: isUndisturbed ? GatewayChecks.expiryMax : nil)
             + (plan.isAimed ? try edgeFaults.violations() : [])
