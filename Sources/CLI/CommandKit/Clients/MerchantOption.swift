@@ -22,17 +22,19 @@ package struct MerchantOption: ParsableArguments {
     @Option(help: "The merchant's secret key. [default: the demo's, or $SUNNY_API_KEY]")
     package var key: String?
 
-    @Option(
-        help: ArgumentHelp(
-            "A certificate authority (CA) to trust for HTTPS, besides the system's. "
-                + "[default: $CURL_CA_BUNDLE, or $SSL_CERT_FILE]", valueName: "file"),
-        completion: .file())
+    @Option(help: MerchantOption.authorityHelp, completion: .file())
     var authority: String?
 
     @OptionGroup var expected: KeyExpectation
 
     /// By the options' values: a command loads the authorities once, and stays with its node.
     private static let clients = Mutex<[[String?]: APIClient]>([:])
+
+    package static var authorityHelp: ArgumentHelp {
+        ArgumentHelp(
+            "A certificate authority (CA) to trust for HTTPS, besides the system's. "
+                + "[default: $CURL_CA_BUNDLE, or $SSL_CERT_FILE]", valueName: "file")
+    }
 
     package init() {}
 

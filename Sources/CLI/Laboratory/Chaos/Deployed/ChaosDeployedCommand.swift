@@ -32,11 +32,7 @@ struct ChaosDeployedCommand: ParsableCommand {
                 + "[default: $SUNNY_API]", valueName: "url"))
     var api: String?
 
-    @Option(
-        help: ArgumentHelp(
-            "A certificate authority (CA) to trust for HTTPS, besides the system's. "
-                + "[default: $CURL_CA_BUNDLE, or $SSL_CERT_FILE]", valueName: "file"),
-        completion: .file())
+    @Option(help: MerchantOption.authorityHelp, completion: .file())
     var authority: String?
 
     @Flag(help: "Run although the cluster has live links, whose payments the faults meet too.")
