@@ -19,9 +19,8 @@ def cluster(module_path: Path) -> Iterator[Demo]:
     """Three nodes, as a key has to work at each."""
     demo = Demo(module_path / "cluster", nodes=3)
     try:
-        # The merchant of the files gets its account a few seconds after the start.
         demo.start()
-        eventually(lambda: tell(demo, "merchants", "list"), within=30)
+        assert tell(demo, "merchants", "list"), "the files' merchant has its account at once"
         yield demo
         demo.assert_reconciled()
     finally:
@@ -33,6 +32,18 @@ def tell(demo: Demo, *arguments: object) -> Any:
     done = run(*arguments, "--dir", demo.folder, "--output", "json")
     assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)
+
+
+def test_a_named_demo_ignores_the_operator_of_a_sourced_one(
+    cluster: Demo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    merchant = tell(cluster, "merchants", "list")[0]["id"]
+    command = ["merchants", "exempt", "--merchant", merchant, "--field", "metadata[gift]"]
+    command += ["--dir", cluster.folder]
+    monkeypatch.setenv("SUNNY_OPERATOR", str(tmp_path / "operator"))
+    assert str(tmp_path) in run(*command).stderr
+    monkeypatch.setenv("SUNNY_DEMO", str(tmp_path))
+    assert run(*command).returncode == 0
 
 
 def make(demo: Demo, name: str = "Corner Shop") -> tuple[str, str]:

@@ -21,12 +21,13 @@ package struct OperatorFolder: Sendable {
     /// The folder that was named, in the command or by the environment, or that the demo made.
     package static func find(named: String?, demo: String?) -> OperatorFolder? {
         if let named { return OperatorFolder(path: named) }
-        if let path = getenv("SUNNY_OPERATOR") {
-            return OperatorFolder(path: String(cString: path))
-        }
-        guard let demo else { return nil }
-        let folder = OperatorFolder(path: DemoFolder(path: demo).operatorFolder)
-        return Files.exists(folder.files.key) ? folder : nil
+        let exported = getenv("SUNNY_OPERATOR").map { OperatorFolder(path: String(cString: $0)) }
+        guard let own = demo.map({ OperatorFolder(path: DemoFolder(path: $0).operatorFolder) }),
+            Files.exists(own.files.key)
+        else { return exported }
+        // A demo's `env` exports its operator, which every other demo would reject.
+        let sourced = environmentValue("SUNNY_DEMO").map { DemoFolder(path: $0).operatorFolder }
+        return exported?.path == sourced ? own : exported ?? own
     }
 
     package var files: CredentialFiles {

@@ -94,7 +94,8 @@ package actor MerchantAccounts: NodePart {
             .account, by: asker, deadline: deadline)
         {
         case .object(.account(let account)?): return .success(account)
-        case .object(nil): return .success(nil)
+        case .object(nil):
+            return .success(await adopt(node.fileAccounts.filter { $0.merchant == merchant }).first)
         default: return .failure(AccountFailure())
         }
     }
@@ -117,7 +118,20 @@ package actor MerchantAccounts: NodePart {
             }
             if host === node.hosts.last { await node.keeper.learnOfSplits(in: cluster) }
         }
-        return found
+        return await found + adopt(node.fileAccounts.filter { !seen.contains($0.merchant) })
+    }
+
+    /// Makes the accounts that `FileAccountAdoption` would make within seconds, so that the first
+    /// commands in a new cluster find the merchants of its files.
+    private func adopt(_ missing: [FileAccount]) async -> [Account] {
+        guard !missing.isEmpty, cluster.settingsAgree, await !cluster.isClosed else { return [] }
+        var made: [Account] = []
+        for one in missing {
+            let command = AccountCommand.adopt(one.settings, keys: one.keys)
+            guard case .done(let account) = await change(command, of: one.merchant) else { break }
+            made.append(account)
+        }
+        return made
     }
 
     /// The newest accounts of all shards that match and are older than `last`; nil when a shard
