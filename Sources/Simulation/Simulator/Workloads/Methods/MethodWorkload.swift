@@ -33,6 +33,8 @@ final class MethodWorkload: Workload {
     private var random: SeededRandom
     private var stage = Stage.payOut
     private var cases: [String] = []
+    /// The payments that other workloads have made before the merchant settled in euros.
+    private var earlierIDs: Set<String> = []
     private var isConverting: Bool { plan.options.flag("converts") }
 
     private static let stepsPerSize = 8
@@ -69,7 +71,10 @@ final class MethodWorkload: Workload {
     func open() throws {
         guard isConverting else { return }
         // Live mode has no invented rates, so the first ones come before any payment or backup.
-        MovingRates.move(at: 0, run.desk)
+        _ = try run.desk.operate {
+            try await MovingRates.install(ofStep: 0, at: $0)
+            return []
+        }
         try run.world.run(for: .seconds(1))
         try FileMerchant.adopt(plan, in: run)
         _ = try run.desk.operate { [merchant] node in
@@ -82,6 +87,9 @@ final class MethodWorkload: Workload {
             else { throw MoneyObstacle.noLeader }
             return []
         }
+        // A payment that was decided before the change may be committed after it.
+        try run.world.run(for: .milliseconds(500))
+        earlierIDs = Set(try shop.client.list("/v1/payment_intents").compactMap { $0["id"]?.text })
     }
 
     func play() throws {
@@ -219,7 +227,9 @@ final class MethodWorkload: Workload {
         cases += books.payments.filter { $0.isAdopted && $0.conversion != nil }.map { _ in
             "adopted_converted"
         }
-        return found
-            + books.payments.filter { $0.merchant == merchant }.compactMap(MovingRates.fault)
+        let converted = books.payments.filter {
+            $0.merchant == merchant && ($0.conversion != nil || !earlierIDs.contains("\($0.id)"))
+        }
+        return found + converted.compactMap(MovingRates.fault)
     }
 }

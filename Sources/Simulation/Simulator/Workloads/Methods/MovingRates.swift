@@ -12,20 +12,22 @@ enum MovingRates {
     /// Installs other rates at every third step.
     static func move(at step: Int, _ desk: SimulatedOperator) {
         guard step.isMultiple(of: 3) else { return }
-        desk.begin { node in
-            let (level, today) = (levels[step / 3 % levels.count], CivilDay(node.now))
-            let rates = InventedRates.table.rates.compactMap {
-                EuroRate($0.currency, millionths: $0.millionths * level / 10, on: today)
-            }
-            let pack = try PackFile(
-                .rates, date: today, entryCount: rates.count, content: RateTable(rates).encoded,
-                sha256: sha256Digest)
-            let id = pack.head.id(sha256: sha256Digest)
-            let staged = ShelvedPack(pack.head, id: id, signer: "operator", at: node.now)
-            _ = try await PackStore(node).packShelf(.rates, after: .stage(staged))
-            try await PackStore(node).storePiece(pack.pieces[0], at: 0, of: .rates)
-            try await PackStore(node).installPack(id, of: .rates)
+        desk.begin { try await install(ofStep: step, at: $0) }
+    }
+
+    static func install(ofStep step: Int, at node: isolated Node) async throws {
+        let (level, today) = (levels[step / 3 % levels.count], CivilDay(node.now))
+        let rates = InventedRates.table.rates.compactMap {
+            EuroRate($0.currency, millionths: $0.millionths * level / 10, on: today)
         }
+        let pack = try PackFile(
+            .rates, date: today, entryCount: rates.count, content: RateTable(rates).encoded,
+            sha256: sha256Digest)
+        let id = pack.head.id(sha256: sha256Digest)
+        let staged = ShelvedPack(pack.head, id: id, signer: "operator", at: node.now)
+        _ = try await PackStore(node).packShelf(.rates, after: .stage(staged))
+        try await PackStore(node).storePiece(pack.pieces[0], at: 0, of: .rates)
+        try await PackStore(node).installPack(id, of: .rates)
     }
 
     /// Reckons in floating point, without the ledger's code.

@@ -72,7 +72,8 @@ struct RecordChecks {
         }
     }
 
-    func check(redactions: [Redaction]) throws {
+    /// - Parameter refused: the payments whose capture a processor has refused after their success.
+    func check(redactions: [Redaction], refused: Set<String>) throws {
         for (path, keys) in Dictionary(grouping: shop.marks, by: \.path).sorted(by: {
             $0.key < $1.key
         }) {
@@ -95,7 +96,9 @@ struct RecordChecks {
                     && ($0["status"]?.text == "succeeded" || $0["offline"]?["stored_at"] != nil)
             }
             let isComplete = session["status"]?.text == "complete"
-            shop.expect(isPaid == isComplete, "a session and its intent disagree: \(id)")
+            shop.expect(
+                (isPaid || refused.contains(id)) == isComplete,
+                "a session is \(session["status"]?.text ?? ""), unlike its intent \(id)")
         }
         for redaction in redactions where redaction.doneAt != nil {
             let cards = try owners.filter { $0.value == redaction.customer }.keys.sorted().map {

@@ -74,8 +74,9 @@ final class RecordWorkload: Workload {
         guard !isChecked else { return [] }
         (isChecked, shop.isInterrupted) = (true, false)
         let age = run.calendar.today.number - CivilDay(run.world.parameters.wallStart).number
+        let refused = books.compared.filter { $0.causes.contains(.failedCapture) }
         try RecordChecks(shop, hasAllEvents: age < Self.listedDays)
-            .check(redactions: races.redactions)
+            .check(redactions: races.redactions, refused: Set(refused.map { "\($0.payment.id)" }))
         return []
     }
 
