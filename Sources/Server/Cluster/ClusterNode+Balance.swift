@@ -8,7 +8,8 @@ package import Topology
 // is taken. Groups with a home region are led there if possible, whatever the load.
 // `Admin/LeaderForecast.swift` plays these rules ahead: change both. Moves by load
 // are advised by the meta group's leader (`LoadKeeper`), and none of them is undone here. No such
-// move goes to a node that has lacked a counterpart of the group (`ReachKeeper`).
+// move goes to a node that has lacked a counterpart of the group (`ReachKeeper`), or to a slow one
+// (`Slowness`).
 
 extension ClusterNode {
     /// The pause between two looks: enough for an offer, its election, and the gossip about it.
@@ -58,8 +59,9 @@ extension ClusterNode {
             return
         }
         reach.onLoop { $0.review(shards) }
+        guard !isSlow(seat.member) else { return giveToQuicker(led) }
         if sendHome(led) { return }
-        for peer in serving where load >= peer.load + Self.balanceSlack {
+        for peer in serving where load >= peer.load + Self.balanceSlack && !isSlow(peer.member) {
             for group in shards where group.canMove(to: peer.member) {
                 guard mayOffer(group.group, to: peer.member) else { continue }
                 let preferred = preferredLeaders(of: group.group)
@@ -89,7 +91,7 @@ extension ClusterNode {
 
     /// Offers groups to their canary, or to nodes in their home region; true when one is moving.
     private func sendHome(_ led: [any GroupShell]) -> Bool {
-        let peers = peersByLoad.map(\.member)
+        let peers = peersByLoad.map(\.member).filter { !isSlow($0) }
         var count = 0
         for group in led where count < Self.sentHomeCountMax {
             let canary = ownTopology.canaryLeader(of: group.group)
@@ -106,16 +108,28 @@ extension ClusterNode {
         for group in led { group.move(to: peers, .soon) }
     }
 
+    /// A slow leader is still better than one that cannot reach the group's counterparts.
+    private func giveToQuicker(_ led: [any GroupShell]) {
+        let peers = substitutes.filter { hears($0) && isForLeading($0) && !isSlow($0) }
+        for group in led {
+            let able = reach.onLoop { reach in peers.filter { reach.admits($0, to: group.group) } }
+            let home = preferredLeaders(of: group.group)
+            group.move(to: able.filter(home.contains) + able.filter { !home.contains($0) }, .soon)
+        }
+    }
+
     /// Peers that may lead, sorted by load.
     private var peersByLoad: [(member: MemberID, load: Int)] {
         gossip?.peersByLoad.filter { isForLeading($0.member) && $0.load < Self.fullLoad } ?? []
     }
 
-    /// Peers to offer a group to, sorted by their presumed load; the standby set comes last.
+    /// Peers to offer a group to, sorted by their presumed load; slow ones and then the standby
+    /// set come last.
     nonisolated var peersForHandOver: [MemberID] {
         onLoop { node in
             guard node.gossip != nil else { return node.members.peers.map(\.id) }
-            let (peers, topology) = (node.peersByLoad.map(\.member), node.ownTopology)
+            let (all, topology) = (node.peersByLoad.map(\.member), node.ownTopology)
+            let peers = all.filter { !isSlow($0) } + all.filter(isSlow)
             return peers.filter { !topology.isStandby($0) } + peers.filter(topology.isStandby)
         }
     }

@@ -25,6 +25,9 @@ extension ClusterNode {
                 switch directive {
                 case .persist(let token, let durable): persist(token, durable)
                 case .send(let message):
+                    if case .heartbeat(_, let round, _) = message.body {
+                        pace.meter.sent(round: round, to: message.to, at: loop.now)
+                    }
                     _ = connections?.post(.liveness(message.encoded), to: message.to)
                 case .supportWithdrawn, .supportLost, .supportGained: hasChanged = true
                 }
@@ -34,6 +37,7 @@ extension ClusterNode {
     }
 
     private func persist(_ token: UInt64, _ durable: DurableLiveness) {
+        pace.meter.beginWrite(at: loop.now)
         livenessIndex += 1
         let entry = LogEntry(
             index: livenessIndex, term: 1, kind: .command, payload: durable.encoded)
@@ -43,6 +47,7 @@ extension ClusterNode {
     }
 
     private func persisted(_ token: UInt64) {
+        pace.meter.endWrite(at: loop.now)
         // The newest promise is on disk, and replaces all earlier ones.
         if livenessIndex > 1 {
             journal.compact(Self.livenessGroup, upTo: livenessIndex - 1, term: 1)

@@ -60,6 +60,7 @@ extension ClusterNode {
                 steadyMilliseconds: UInt32(
                     clamping: probation.steadyTime(at: loop.now).wholeMilliseconds),
                 load: UInt8(clamping: gossip?.ownLoad ?? 0))
+            report.activity?.pace = pace.reported
         }
         return report
     }
@@ -99,7 +100,7 @@ extension ClusterNode {
         let full: LeaderUnfitness? = journal.refusal != nil || !hasStoreRoom ? .diskIsFull : nil
         let closed: LeaderUnfitness? = keyState.isVaultAvailable ? nil : .vaultIsUnavailable
         let known = ending ?? full ?? closed ?? (isClockOff ? .clockIsOff : nil)
-        return known ?? (isOnProbation ? .wasCutOff : nil)
+        return known ?? (wasCutOff ? .wasCutOff : nil)
     }
 
     private var isClockOff: Bool {

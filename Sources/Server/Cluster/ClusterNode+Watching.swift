@@ -2,7 +2,8 @@ import Environment
 package import Primitives
 import Topology
 
-// The shell of `PeerWatch` and `Probation`: a look at all connections, four times a second.
+// The shell of `PeerWatch`, `Probation` and `Slowness`: a look at all connections, four times a
+// second.
 
 extension ClusterNode {
     /// Whether the peer is connected, and not silent. Loop only.
@@ -13,9 +14,21 @@ extension ClusterNode {
     /// Whether all partners have fallen silent. Loop only.
     package nonisolated var isCutOff: Bool { onLoop { $0.isSilenceTotal } }
 
-    /// Whether this node was cut off a moment ago, and others can do its work. Loop only.
+    /// Whether this node was cut off a moment ago or loses packets, and others can do its work.
+    /// Loop only.
     package nonisolated var isOnProbation: Bool {
-        onLoop { $0.probation.isOn } && version.supports(.healing)
+        onLoop { $0.wasCutOff || $0.pace.network.isOn }
+    }
+
+    var wasCutOff: Bool { probation.isOn && version.supports(.healing) }
+
+    /// Whether a node's disk or network is much slower than those of its peers. Loop only.
+    package nonisolated func isSlow(_ member: MemberID) -> Bool {
+        onLoop { $0.reportedPace(of: member) == .slow }
+    }
+
+    private func reportedPace(of member: MemberID) -> Pace? {
+        member == seat.member ? pace.reported : peerReports.activity(of: member, at: loop.now)?.pace
     }
 
     func isConnected(_ member: MemberID) -> Bool {
@@ -45,6 +58,7 @@ extension ClusterNode {
             }
         }
         judgeItself(at: now)
+        judgePace(at: now)
         tendMesh(connected)
         for observer in gossipObservers { observer(nil) }
     }
@@ -61,6 +75,50 @@ extension ClusterNode {
         }
         guard hasNews else { return }
         report()
-        if isOnProbation { balance() }
+        if wasCutOff { balance() }
+    }
+
+    private func judgePace(at now: MonotonicInstant) {
+        guard version.supports(.reachability) else { return }
+        pace.meter.look(at: now)
+        let peers = substitutes
+        let (disk, network) = (
+            pace.meter.disk(at: now), pace.meter.network(to: peers, hears: hears)
+        )
+        var next = pace
+        next.disk.look(disk, at: now) { majority(of: peers, at: now) }
+        next.network.look(network, at: now) { majority(of: peers, at: now) }
+        let isSlow = next.disk.isOn || next.network.isOn
+        let hasChanged = isSlow != (pace.reported == .slow)
+        next.reported = isSlow ? .slow : max(disk, network) == .good ? .quick : .ordinary
+        pace = next
+        let isSuspect = next.disk.isSuspect || next.network.isSuspect
+        let isDue = next.actedAt.map { now < $0 || now - $0 >= Slowness.reportInterval } ?? true
+        guard hasChanged || isDue && (isSlow || isSuspect) else { return }
+        pace.actedAt = now
+        if hasChanged || isSuspect { report() }
+        if isSlow { balance() }
+    }
+
+    /// The partners that could take this node's requests, which stay in their jurisdiction. A
+    /// standby node has none, so that a slow canary shows in its figures.
+    var substitutes: [MemberID] {
+        guard !ownTopology.isStandby(seat.member) else { return [] }
+        let own = jurisdiction(of: seat.member)
+        return partners.filter {
+            !ownTopology.isDead($0) && !ownTopology.isStandby($0) && jurisdiction(of: $0) == own
+        }
+    }
+
+    private func majority(of peers: [MemberID], at now: MonotonicInstant) -> Slowness.Majority {
+        let needed = (peers.count + 1) / 2 + 1
+        let able = peers.filter { isPresent($0) && isForLeading($0) && !isSlow($0) }
+        guard able.count >= needed else { return .absent }
+        let quick = able.filter { reportedPace(of: $0) == .quick }
+        // One recent report is enough: the others may wait behind lost packets.
+        let isRecent = quick.compactMap(peerReports.heardAt).contains {
+            now - $0 < Slowness.reportInterval
+        }
+        return quick.count >= needed && isRecent ? .quick : .able
     }
 }

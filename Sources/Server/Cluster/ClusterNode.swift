@@ -240,6 +240,7 @@ public actor ClusterNode: LoopActor {
         connections?.update(members, neighbours: neighbours)
         for member in departed {
             watch.forget(member)
+            pace.meter.forget(member)
             (mesh.usedAt[member], mesh.unsent[member]) = (nil, nil)
         }
         mesh.directory.forget { [next = ownTopology.nextMember] in
@@ -333,6 +334,7 @@ public actor ClusterNode: LoopActor {
     package var isClosed = false
     /// Whether this node and the partners that it hears are a majority of them.
     package internal(set) var hearsMajority = true
+    var pace = PaceWatch()
 
     // MARK: Services for groups
 
@@ -459,6 +461,9 @@ extension ClusterNode: PeerReceiver {
         guard let message = try? LivenessMessage(from: &reader), message.from == member else {
             refusedMessageCount += 1
             return
+        }
+        if case .reply(_, let round, _, _) = message.body {
+            pace.meter.answered(round: round, by: member, at: loop.now)
         }
         let reception = liveness?.onMessage(message, now: loop.now, &livenessDirectives)
         // Two nodes of a large cluster do not learn at one moment that they are partners.

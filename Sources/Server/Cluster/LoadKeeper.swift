@@ -38,7 +38,7 @@ actor LoadKeeper: LoopActor {
     func hear(_ report: LoadReport, from member: MemberID) -> LoadAdvice {
         run()
         return book.hear(report, from: member, in: node.confirmedTopology, at: loop.now) { [node] in
-            node.isPresent($0) && node.isForLeading($0)
+            node.isPresent($0) && node.isForLeading($0) && !node.isSlow($0)
         }
     }
 
@@ -69,7 +69,9 @@ actor LoadKeeper: LoopActor {
         }
         let report = LoadReport(own.mapValues(\.load))
         advice = (own.isEmpty ? nil : await keeper.send(report)) ?? LoadAdvice()
-        guard let transfer = advice.transfer, node.isForLeading(transfer.target) else { return }
+        guard let transfer = advice.transfer, node.isForLeading(transfer.target),
+            !node.isSlow(transfer.target)
+        else { return }
         shell(of: transfer.group)?.move(to: [transfer.target], .whenIdle)
     }
 

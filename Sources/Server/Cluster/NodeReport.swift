@@ -42,6 +42,8 @@ package struct NodeReport: Hashable, Sendable {
         package let steadyMilliseconds: UInt32
         /// See `NodeGossip.setLoad`.
         package let load: UInt8
+        /// Sent from version 26 on.
+        package var pace: Pace?
 
         package init(steadyMilliseconds: UInt32, load: UInt8) {
             self.steadyMilliseconds = steadyMilliseconds
@@ -70,6 +72,7 @@ package struct NodeReport: Hashable, Sendable {
         writer.writeArray(settings) { $0.writeFixed($1) }
         if let activity {
             writer.fields(Self.activityTag, UInt64(activity.steadyMilliseconds), activity.load)
+            if let pace = activity.pace { writer.fields(pace.rawValue) }
         }
         return writer.bytes
     }
@@ -98,5 +101,6 @@ package struct NodeReport: Hashable, Sendable {
         guard reader.remainingCount > 0, try reader.readByte() == Self.activityTag else { return }
         activity = Activity(
             steadyMilliseconds: try reader.readInteger(UInt32.self), load: try reader.field())
+        if reader.remainingCount > 0 { activity?.pace = Pace(rawValue: try reader.readByte()) }
     }
 }

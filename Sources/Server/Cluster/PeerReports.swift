@@ -74,6 +74,8 @@ package struct PeerReports: Sendable {
         return report.activity
     }
 
+    func heardAt(_ member: MemberID) -> MonotonicInstant? { words[member]?.heardAt }
+
     /// Whether the member has reported after a time that it heard a majority throughout.
     package func wasSteady(_ member: MemberID, throughout time: Range<MonotonicInstant>) -> Bool {
         guard case (.report(let report), let heardAt)? = words[member],
