@@ -11,6 +11,8 @@ struct HostSilence {
 
     /// A round trip between continents, and less than the pause between two checks.
     private static let controlPatience = Duration.milliseconds(800)
+    /// One check before the silence is suspicious, so that the echo test has its result by then.
+    private static var echoSilence: Duration { LinkTiming.suspiciousSilence - .seconds(1) }
 
     mutating func wrote(isControl: Bool, at now: MonotonicInstant) {
         since = since ?? now
@@ -23,7 +25,7 @@ struct HostSilence {
     mutating func wasTurnedAway() { (since, controlAt, isTurnedAway) = (nil, nil, true) }
 
     func wantsEcho(at now: MonotonicInstant) -> Bool {
-        controlAt == nil && now - (since ?? now) >= LinkTiming.suspiciousSilence
+        controlAt == nil && now - (since ?? now) >= Self.echoSilence
     }
 
     /// - Parameters:
