@@ -23,7 +23,7 @@ extension ClusterNode {
     var wasCutOff: Bool { probation.isOn && version.supports(.healing) }
 
     /// Whether a node's disk or network is much slower than those of its peers. Loop only.
-    package nonisolated func isSlow(_ member: MemberID) -> Bool {
+    nonisolated func isSlow(_ member: MemberID) -> Bool {
         onLoop { $0.reportedPace(of: member) == .slow }
     }
 
