@@ -100,6 +100,14 @@ def test_a_fault_that_a_back_end_lacks_is_refused_before_anything_starts(tmp_pat
     assert "upgrade is not possible here" in done.stderr
 
 
+def test_parts_that_real_processes_cannot_combine_are_a_mistake(tmp_path: Path) -> None:
+    path = tmp_path / "mine.yaml"
+    path.write_text("about: a\nexpect: b\nsteps: [{fault: restore, at: 1s}]\n")
+    done = run("chaos", "run", path, "--backend", "proxy", timeout=5)
+    assert done.returncode == 78
+    assert "a restore with load.webhooks" in done.stderr
+
+
 def test_a_second_acquirer_is_refused_with_real_processes() -> None:
     done = run("chaos", "run", SCENARIOS / "processor-silent.yaml", "--backend", "proxy", timeout=5)
     assert done.returncode == 64

@@ -387,11 +387,20 @@ extension ChaosScenario {
     }
 
     private func virtualPart(of step: ChaosStep) -> String? {
+        if let conflict = realConflict(of: step) { return conflict }
         if step.isPermanent { return "for: ever" }
         if step.count != nil { return "count" }
         if [.restore, .dayEnd].contains(step.fault), step.amount != nil || cluster.hasProcessors {
             return "a \(step.fault.rawValue) with by, or with a processor,"
         }
+        return nil
+    }
+
+    /// Whether real processes can play each part of the file, but not the parts together.
+    public var hasRealConflict: Bool { steps.contains { realConflict(of: $0) != nil } }
+
+    private func realConflict(of step: ChaosStep) -> String? {
+        if step.fault == .dayEnd, cluster.hasProcessors { return "a day-end with a processor" }
         if step.fault == .restore, load.hasWebhooks || load.subscriptionCount > 0 {
             return "a restore with load.webhooks or load.subscriptions"
         }

@@ -99,7 +99,8 @@ struct ChaosPlayer: Sendable {
         guard let (reason, line) = scenario.obstacle(on: backend) else { return }
         let other = ChaosBackend.local.first { scenario.obstacle(on: $0) == nil }
         throw CommandFailure(
-            .usage, reason, at: scenario.name + (line.map { ", line \($0)" } ?? ""),
+            backend != .simulated && scenario.hasRealConflict ? .badConfiguration : .usage, reason,
+            at: scenario.name + (line.map { ", line \($0)" } ?? ""),
             remedy: other.map { "use another back-end: --backend \($0.rawValue)" }
                 ?? "no back-end has all of its faults: split it in two")
     }
