@@ -49,7 +49,7 @@ private struct Copy {
     @discardableResult
     mutating func take(_ line: ClearingLine) throws -> [Int64] {
         var own = clearing
-        own.adopt(line, attempt: 0) { 5000 }
+        own.adopt(line, attempt: 0, offer: walk.offer) { 5000 }
         try own.take(line, attempt: 0)
         #expect(try own.events.map { try PaymentEvent(encoded: $0.encoded) } == own.events)
         walk.payment = try Payment(encoded: own.payment.encoded)
@@ -540,29 +540,74 @@ private struct Copy {
         #expect(copy.payment.amountReceived == 1300 && copy.payment.amountRefunded == 1000)
     }
 
-    @Test("a second capture of a lost hold is credited by an operator") func secondCapture() throws
-    {
+    @Test("a lost hold takes all its captures, and succeeds once") func furtherCaptures() throws {
         var copy = Copy(.manual)
-        let (first, second) = (copy.line(.capture, 400, 20), copy.line(.capture, 600, 30))
-        let hold = copy.payment.attempts[0].trace
+        let (first, hold) = (copy.line(.capture, 400, 20), copy.payment.attempts[0].trace)
         copy.walk.payment = try LostPayment(
             first, of: Copy.owner, from: hold, in: Walk().context, random: SeededSource(seed: 1)
         ).clearing.payment
         try copy.take(first)
-        #expect(throws: LineFault.broken(.missingWithUs, "the payment has no such capture")) {
-            try copy.take(second)
+        var (old, clearing) = (copy, copy.clearing)
+        let second = copy.line(.capture, 100, 30)
+        old.walk.clusterVersion = .twentyFifth
+        #expect(throws: LineFault.self) { try old.take(second) }
+        clearing.adopt(second, attempt: 0) { 5000 }
+        let told = clearing.payment.announcements(
+            of: try #require(clearing.events.first), before: copy.payment.status, next: nil)
+        #expect(told == [Announcement(.chargeCaptured, 0)])
+        for number in 1..<UInt64(Capture.countMax) {
+            try copy.take(copy.line(.capture, 100, 28 + 2 * number))
         }
-        let found = ClearingBreak(
-            id: "east:1:2", kind: .missingWithUs, source: "east", subject: "\(copy.payment.id)",
-            detail: "", since: Copy.opening
-        ).with(BreakMoney(second, .standard), in: SupportedVersions.current.newest)
-        let context = BreakBooking.Context(
-            isLive: false, account: .suspense, merchant: Fixture.merchant, now: Copy.opening)
-        let credit = try BreakBooking(
-            .charge(nil), on: found, given: nil, in: context, random: SeededSource(seed: 1)
-        ).adjustment
-        #expect(credit.owner == Copy.owner && credit.to == .merchantAvailable)
-        #expect(copy.payment.amountReceived + credit.amount.minorUnits == 1000)
+        #expect(throws: LineFault.self) { try copy.take(second) }
+        #expect(copy.payment.amountRefundable == 5300 && !copy.payment.hasUnfinishedWork)
+    }
+
+    @Test(
+        "waiting captures stay beside lost ones, as far as the hold has room",
+        arguments: [
+            ([.cancel(reason: nil)], 800), ([.capture(amount: 150)], 950),
+            ([.capture(amount: 400)], 800), ([.capture(amount: 850, isFinal: false)], 800),
+            ([.capture(amount: 900), .refund(amount: 1000, reason: nil, metadata: [])], 800),
+        ] as [([PaymentCommand], Int64)])
+    func capturesBesideLostOnes(orders: [PaymentCommand], total: Int64) throws {
+        var copy = Copy(.manual, offer: HoldOptions(allowsMulticapture: true))
+        try copy.take(copy.line(.capture, 100, 10))
+        for order in orders { try copy.order(order) }
+        try copy.take(copy.line(.capture, 300, 20))
+        try copy.take(copy.line(.capture, 400, 30))
+        #expect(copy.payment.amountCaptured == total && copy.payment.amountRefundable == total)
+        let open = copy.payment.effects.filter(\.isOpen).map(copy.payment.movement)
+        #expect(open == (total > 800 ? [total - 800] : []))
+        #expect(throws: LineFault.self) { try copy.take(copy.line(.capture, 201, 40)) }
+    }
+
+    @Test("a hold whose approval is lost has its options") func optionsOfLostApproval() throws {
+        var copy = Copy(
+            .manual, answer: .unanswered(.authorization(attempt: 0), .connectionLost),
+            offer: HoldOptions(allowsIncrements: true, allowsMulticapture: true))
+        try copy.take(copy.line(.capture, 400, 20))
+        try copy.take(copy.line(.capture, 900, 30))
+        #expect(copy.payment.amountReceived == 1300 && !copy.payment.hasUnfinishedWork)
+    }
+
+    @Test("a further mapped row of a lost charge is a capture, unless it equals an earlier one")
+    func furtherRows() throws {
+        var copy = Copy(.manual)
+        var line = copy.line(.sale, 400, 20)
+        line.item = ""
+        copy.walk.payment = try LostPayment(
+            line, of: Copy.owner, from: copy.payment.attempts[0].trace, in: Walk().context,
+            random: SeededSource(seed: 1)
+        ).clearing.payment
+        var (clearing, sequence) = (copy.clearing, UInt64(5000))
+        let taken = ([400, 600, 400, 600] as [Int64]).map { units in
+            (line.amount, sequence) = (units, sequence + 2)
+            clearing.adopt(line, attempt: 0) { sequence }
+            let amount = BookAmount(units, "usd")
+            let row = AcquirerLine(.sale, gross: amount, net: amount, fee: 0)
+            return (try? clearing.take(row, attempt: 0)) != nil
+        }
+        #expect(taken == [true, true, false, false] && clearing.payment.amountReceived == 1000)
     }
 
     @Test("a listed refund ends behind an open one, or counts as one that waits for a window")

@@ -52,7 +52,11 @@ extension PaymentClearing {
         let name = known?.caseNumber ?? newCase(for: line, attempt)
         let opening = known?.status.holdsMoney == true ? [] : [step(.dispute, name)]
         switch line.kind {
-        case .sale where attempt.capture == .automatic: return [step(.sale, attempt.trace.item)]
+        // A restore adopts the first capture of a lost hold as a sale, and the others as captures.
+        case .sale
+        where attempt.capture == .automatic
+            && !payment.effects.contains { payment.movement(of: $0) == amount }:
+            return [step(.sale, attempt.trace.item)]
         case .sale: return [step(.capture, item(of: line, attempt))]
         case .refund: return [step(.refund, item(of: line, attempt))]
         case .refundReturned: return [step(.refundReturned, item(of: line, attempt))]

@@ -226,7 +226,10 @@ public struct WindowOfDoubt: Hashable, Sendable {
             // The original may have told the shop an approval.
             return request == .authorization(attempt: attempt.number)
                 && attempt.state == .reversing(.connectionLost)
-        case .partialReversal: return false
+        case .partialReversal:
+            // The same for the rest of an expired hold.
+            guard let hold = attempt.hold, !doubt.hasAllAttempts else { return false }
+            return hold.expires <= effect.trace.transmittedAt
         }
     }
 }

@@ -11,6 +11,9 @@ public import Primitives
 // `ProcessorActs.swift` does the same for processors.
 
 extension PaymentClearing {
+    /// The response code with which a waiting capture gives way, and then counts in no sum.
+    public static let overtakenCode = "overtaken"
+
     /// Whether the effect was never sent, as it may repeat a lost one.
     func waits(_ effect: Effect) -> Bool {
         effect.state == .open && window.holds(effect, of: payment, at: context.now)
@@ -40,15 +43,23 @@ extension PaymentClearing {
     /// Prepares the payment for a host's line. One that does not fit changes nothing, and breaks as
     /// usual.
     ///
-    /// - Parameter fresh: two free sequences, for a message whose name tells none.
-    public mutating func adopt(_ line: ClearingLine, attempt number: Int, fresh: () -> UInt64) {
+    /// - Parameters:
+    ///   - offer: the options that the link has granted to a hold whose approval is lost.
+    ///   - fresh: two free sequences, for a message whose name tells none.
+    public mutating func adopt(
+        _ line: ClearingLine, attempt number: Int, offer: HoldOptions = .none, fresh: () -> UInt64
+    ) {
         let (attempt, name) = (payment.attempts[number], MessageName(line))
         let isRefund = line.kind == .refund
         // A mapped file calls every charge a sale.
         let isCapture = line.kind == .capture || line.kind == .sale && name == nil
+        // So the sale that its first row has made may have been a hold.
+        let mayBeHold =
+            name == nil && payment.terms.details.isAdopted
+            && payment.isSettled(.capture(attempt: number, number: 0))
         guard let doubt = window[attempt.trace.link], attempt.created < doubt.end,
             number == payment.attempts.count - 1, attempt.arrangement == nil,
-            isRefund || isCapture && attempt.capture == .manual,
+            isRefund || isCapture && (attempt.capture == .manual || mayBeHold),
             line.currency == payment.terms.amount.currency.code,
             let amount = attempt.scale.amount(ofUnits: line.amount), amount > 0,
             !payment.effects.contains(where: { $0.item != nil && name?.names($0.trace) == true })
@@ -63,16 +74,77 @@ extension PaymentClearing {
         else { return }
         if let waiting = unsettled.first(where: waits) {
             add(.cleared(.retraced(effect: waiting.number, trace)))
+            if !isRefund { endReversalsOfIncrements() }
             return acknowledge(waiting)
         }
         var next = self
-        if isRefund { next.makeRoom(forRefund: amount) } else { next.reopen(attempt, for: amount) }
-        if (try? next.redo(line, as: trace, attempt)) != nil {
+        let isFurther = !isRefund && mayLackCapture(of: amount, isNamed: name != nil, doubt)
+        if isRefund {
+            next.makeRoom(forRefund: amount)
+        } else if !isFurther || !hasRoom(forCapture: amount) {
+            next.reopen(attempt, for: amount, offer)
+            if isFurther { next.makeRoom(forCapture: amount) }
+        }
+        let base = isFurther ? next.paymentWithOpenHold(for: amount) : next.payment
+        if (try? next.redo(line, as: trace, attempt, on: base)) != nil {
             self = next
         } else if !isRefund, next.raiseHold(for: amount, at: doubt.time(), fresh),
-            (try? next.redo(line, as: trace, attempt)) != nil
+            (try? next.redo(line, as: trace, attempt, on: next.payment)) != nil
         {
             self = next
+        }
+    }
+
+    /// Whether the original may have made this capture beside those that the hold has here.
+    private func mayLackCapture(of amount: Int64, isNamed: Bool, _ doubt: Doubt) -> Bool {
+        guard context.clusterVersion.supports(.adoptionFacts),
+            let hold = payment.attempts.last?.hold, let last = hold.captures.last,
+            hold.options.allowsMulticapture || payment.terms.details.isAdopted
+        else { return false }
+        // A row without a name that equals an earlier one, and exceeds the hold, may be a duplicate.
+        let isEqual = hold.captures.contains { $0.amount == amount && $0.refusalCode == nil }
+        if !isNamed, isEqual, !hasRoom(forCapture: amount) { return false }
+        let release = payment.effects.last { $0.isRelease }
+        // No capture has followed an end that the archive has.
+        return payment.openHold != nil || last.at >= doubt.from
+            || release.map { $0.trace.transmittedAt >= doubt.from } == true
+    }
+
+    private func hasRoom(forCapture amount: Int64) -> Bool {
+        payment.attempts.last?.hold.map { $0.captured + amount <= $0.authorized } ?? false
+    }
+
+    /// Drops waiting captures, the newest first, until a lost one fits, and then the waiting
+    /// refunds that have no money left.
+    private mutating func makeRoom(forCapture amount: Int64) {
+        for effect in payment.effects.reversed() where !hasRoom(forCapture: amount) {
+            guard payment.movement(of: effect) > 0, waits(effect) else { continue }
+            add(
+                .effectRefused(
+                    number: effect.number, responseCode: Self.overtakenCode, at: context.now))
+        }
+        for effect in waitingRefunds.reversed()
+        where payment.amountRefunded + payment.amountDisputed > payment.amountReceived + amount {
+            guard case .refund(let number) = effect.kind else { continue }
+            add(.refundCanceled(number: number, at: context.now))
+        }
+    }
+
+    /// A state on which the capture of an ended hold is decided as its last, with fee and rate.
+    private func paymentWithOpenHold(for amount: Int64) -> Payment {
+        guard case .succeeded(let number) = payment.status, var hold = payment.attempts[number].hold
+        else { return payment }
+        var open = payment
+        hold.authorized = hold.captured + amount
+        open.attempts[number].state = .authorized(hold)
+        open.status = .requiresCapture(attempt: number)
+        return open
+    }
+
+    /// A host refuses to reverse a captured increment, and later refunds would wait for it.
+    private mutating func endReversalsOfIncrements() {
+        for effect in payment.effects where effect.isOpen {
+            if case .reversal(.increment) = effect.kind { acknowledge(effect) }
         }
     }
 
@@ -129,7 +201,7 @@ extension PaymentClearing {
     }
 
     /// Opens a hold again that has ended here, or whose capture has not moved money.
-    private mutating func reopen(_ attempt: Attempt, for amount: Int64) {
+    private mutating func reopen(_ attempt: Attempt, for amount: Int64, _ offer: HoldOptions) {
         guard payment.amountReceived == 0 || payment.captureEffect.map(waits) == true,
             let rival = RivalCapture(
                 of: attempt.number, in: payment, atAnyLink: true, orOffline: true)
@@ -140,15 +212,21 @@ extension PaymentClearing {
         for event in rival.reopening(for: amount > rival.limit ? most : amount, at: context.now)
             ?? []
         {
+            switch event {
             // The larger capture covers every refund of the one that it replaces.
-            if case .refundCanceled = event, amount > rival.limit { continue }
-            add(event)
+            case .refundCanceled where amount > rival.limit: continue
+            case .approved(let request, let approval, let held, _, let fee):
+                let options = payment.terms.holdOptions.granted(by: offer)
+                add(.approved(request, approval, amount: held, options: options, fee: fee))
+            default: add(event)
+            }
         }
     }
 
-    private mutating func redo(_ line: ClearingLine, as trace: AcquirerTrace, _ attempt: Attempt)
-        throws(ClearingError)
-    {
+    /// - Parameter base: the state on which the line's command is decided.
+    private mutating func redo(
+        _ line: ClearingLine, as trace: AcquirerTrace, _ attempt: Attempt, on base: Payment
+    ) throws(ClearingError) {
         let movement = AcquirerRecord.Movement(
             kind: line.kind == .refund ? .refund : .capture, sequence: trace.sequence,
             amount: line.amount, shard: trace.shard)
@@ -156,18 +234,22 @@ extension PaymentClearing {
         // A release takes the next sequence, and the hold's STAN, which no line names.
         (sent[trace.sequence], sent[trace.sequence + 1]) = (trace.assigned, attempt.trace.assigned)
         let adoption = try PaymentAdoption(
-            of: payment, to: record(of: movement, attempt), in: context.at(trace.transmittedAt),
+            of: base, to: record(of: movement, attempt), in: context.at(trace.transmittedAt),
             sent: sent)
         guard adoption.payment.effects.count > payment.effects.count else {
             throw ClearingError("another message has its sequence")
         }
-        for event in adoption.events { add(event) }
-        // The original has released the rest of the hold, or that expires.
-        for effect in payment.effects where effect.isOpen && line.kind != .refund {
-            if case .partialReversal = effect.kind { acknowledge(effect) }
-            // A host refuses to reverse a captured increment, and later refunds would wait for it.
-            if case .reversal(.increment) = effect.kind { acknowledge(effect) }
+        var trial = payment
+        for event in adoption.events where (try? trial.evolve(event)) == nil {
+            throw ClearingError("it exceeds its hold")
         }
+        for event in adoption.events { add(event) }
+        guard line.kind != .refund else { return }
+        // The original has released the rest of the hold, or that expires.
+        for effect in payment.effects where effect.isOpen && effect.isRelease {
+            acknowledge(effect)
+        }
+        endReversalsOfIncrements()
     }
 
     /// The waiting refunds that the events have counted as lost ones. No record tells whether the
@@ -209,6 +291,10 @@ extension PaymentClearing {
             }
         }
     }
+}
+
+extension Effect {
+    fileprivate var isRelease: Bool { if case .partialReversal = kind { true } else { false } }
 }
 
 extension Payment {

@@ -18,6 +18,7 @@
 //   captured, more to follow       charge.updated *, payment_intent.amount_capturable_updated
 //   last capture                   charge.captured, payment_intent.succeeded
 //   the processor's replaces it    charge.captured
+//   a lost capture follows it      charge.captured
 //   rest of the hold released      charge.captured *, payment_intent.succeeded
 //   every capture refused          charge.failed, payment_intent.payment_failed and .canceled
 //   canceled                       charge.refunded or charge.expired if there was a hold, and
@@ -93,6 +94,7 @@ extension Payment {
             if case .canceled? = next, attempts[number].refusal == .keyUsed { return [] }
             return failure(of: number, next: next)
         case .captured(let capture):
+            if case .succeeded? = before { return [Announcement(.chargeCaptured, capture.attempt)] }
             return announcements(ofCaptureIn: capture.attempt, tellsAll)
         case .released:
             if case .captureFailed? = next { return [] }

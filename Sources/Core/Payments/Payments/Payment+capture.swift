@@ -163,6 +163,24 @@ extension Payment {
     }
 
     mutating func take(_ made: CaptureMade) throws(Misfit) {
+        // From version 26 on, a capture that a restore has lost may follow the end of a host's hold.
+        if case .succeeded(made.attempt) = status, var hold = attempts[made.attempt].hold {
+            guard made.isFinal, attempts[made.attempt].arrangement == nil,
+                hold.options.allowsMulticapture || terms.details.isAdopted
+            else { throw .unexpectedState }
+            // It proves the increments that it needs.
+            if made.amount > hold.capturable, made.amount <= Money.chargeMaximum - hold.captured,
+                hold.options.allowsIncrements || terms.details.isAdopted
+            {
+                hold.authorized = hold.captured + made.amount
+            }
+            var reopened = self
+            reopened.attempts[made.attempt].state = .authorized(hold)
+            reopened.status = .requiresCapture(attempt: made.attempt)
+            try reopened.take(made)
+            self = reopened
+            return
+        }
         guard case .requiresCapture(made.attempt) = status else { throw .unexpectedState }
         let (capture, captured) = try attempts.change(made.attempt) { attempt throws(Misfit) in
             try attempt.take(made)

@@ -14,6 +14,7 @@ extension Payment {
     package func refusal(in events: [PaymentEvent]) -> ClearingBreak? {
         for event in events {
             switch event {
+            case .effectRefused(_, PaymentClearing.overtakenCode, _): continue
             case .effectRefused(let effect, let code, let at),
                 .cleared(.captureReturned(let effect, let code, let at)):
                 return refusal(of: effects[effect], code: code, at: at)

@@ -127,7 +127,8 @@ struct LostMoney {
     ) {
         let link = clearing.payment.attempts[attempt].trace.link
         guard let doubt = shard.window[link], day.map(doubt.mayExplain) != false else { return }
-        clearing.adopt(line, attempt: attempt) { freshTrace(at: link).sequence }
+        let offer = shard.options.offer(isLive: doubt.isLive)
+        clearing.adopt(line, attempt: attempt, offer: offer) { freshTrace(at: link).sequence }
     }
 
     private func complete(_ place: PaymentIndexEntry, with line: LostLine, from source: BookSource)
