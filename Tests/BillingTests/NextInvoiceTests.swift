@@ -209,6 +209,117 @@ import Testing
         #expect(move.world.invoices.map(\.status) == [.draft, .draft])
     }
 
+    /// Checks that its invoices bill one period after the other, up to its end.
+    private func drafts(of id: SubscriptionID, in world: World) throws -> [Invoice] {
+        let own = world.invoices.filter { $0.subscription == id && $0.reason == .cycle }
+        let periods = own.compactMap(\.lines.last?.billed.period)
+        let (last, ended) = (try #require(periods.last), try #require(world[id].status.ended))
+        #expect(zip(periods, periods.dropFirst()).allSatisfy { $0.end == $1.start })
+        #expect(last.start < ended && ended <= last.end && world[id].due == nil)
+        return own.filter { $0.status == .draft && $0.collection == .none }
+    }
+
+    /// A daily subscription whose first renewal has only its last retry left.
+    private func indebted(_ world: World) throws -> (id: SubscriptionID, retry: RecordID) {
+        (world.settings.retryDays, world.settings.lastResort) = ([1], .cancel)
+        let id = try world.subscribe(world.price(100, per: .day))
+        world.issuer = .declines
+        try world.advance(hours: 26)
+        return (id, RecordID(.invoice, world.last.id.stem))
+    }
+
+    @Test("the end of a hold drafts more than fits one entry", arguments: [false, true])
+    func canceledWhileLongHeld(isDeleted: Bool) throws {
+        let move = try MovingWorld(count: 2)
+        try move.cutOver()
+        let (world, ids) = (move.world, move.there.map(\.terms.id))
+        for id in ids {
+            var large = world[id]
+            large.metadata = (0..<50).map {
+                .init(key: "\($0)", value: String(repeating: "x", count: 500))
+            }
+            world.insert(.subscription(large))
+        }
+        world.now = date("2027-12-10")
+        if isDeleted { try world.deleteCustomer() } else { for id in ids { try world.cancel(id) } }
+        try world.advance(days: 1)
+        #expect(world.invoices.isEmpty && move.here.aging.awaitsParties)
+        try move.reach("2028-03-01")
+        for id in ids { #expect(try drafts(of: id, in: world).count == 20) }
+        #expect(!move.here.aging.awaitsParties)
+    }
+
+    @Test("a last retry ends it at once, and all missed periods become drafts")
+    func lastRetryFarBehind() throws {
+        let world = World()
+        let (id, retry) = try indebted(world)
+        (world.now, world.events) = (date("2027-04-08"), [])
+        try world.step(retry)
+        #expect(world[id].status == .canceled(at: world.now))
+        try world.advance(days: 3)
+        #expect(try drafts(of: id, in: world).count == 370 && world.attempts.count == 3)
+        #expect(world.events.count { $0 == .invoiceCreated } == 370)
+        #expect(!world.events.contains(.subscriptionUpdated))
+    }
+
+    @Test("the drafts wait for a tentative change, and take its outcome", arguments: [false, true])
+    func lastRetryBesideTentative(isPaid: Bool) throws {
+        let world = World()
+        let (id, retry) = try indebted(world)
+        world.issuer = .isSilent
+        try world.swap(
+            id, to: world.price(900, per: .day), .alwaysInvoice, payment: .errorIfIncomplete)
+        let change = world.last.id
+        (world.now, world.issuer) = (date("2026-04-06"), .declines)
+        try world.step(retry)
+        try world.advance(hours: 2)
+        #expect(world[id].status == .canceled(at: date("2026-04-06")) && world.last.id == change)
+        let failure = CollectionProgress.State.failed(isFinal: false, needsAuthentication: false)
+        try isPaid ? world.succeed(change) : world.report(failure, of: change)
+        try world.advance(hours: 2)
+        let amounts = try drafts(of: id, in: world).map(\.amounts.last)
+        #expect(amounts == Array(repeating: isPaid ? 900 : 100, count: 3))
+    }
+
+    @Test("no draft reaches beyond a planned end", arguments: [-6, 100] as [Int64])
+    func lastRetryBesidePlannedEnd(hours: Int64) throws {
+        let world = World()
+        let (id, retry) = try indebted(world)
+        let planned = date("2026-04-05").advanced(byMilliseconds: 12 * 3_600_000)
+        try world.update(id) { $0.cancelAt = .set(.at(planned)) }
+        world.now = planned.advanced(byMilliseconds: hours * 3_600_000)
+        try world.step(retry)
+        #expect(world[id].status == .canceled(at: min(planned, world.now)))
+        try world.advance(hours: 1)
+        #expect(try drafts(of: id, in: world).map(\.total) == [100, 100, 50])
+        #expect((world[id].cancellation == nil) == (hours < 0))
+    }
+
+    @Test("a deleted customer's missed periods keep its terms", arguments: [true, false])
+    func deletedBehind(fitsEntry: Bool) throws {
+        let world = World()
+        let half = world.coupon(percent: 50)
+        try world.updateCustomer { ($0.discount, $0.taxExemption) = (.set(half), .exempt) }
+        let id = try world.subscribe(world.price(1000)) { $0.taxRates = [world.tax(percent: 19)] }
+        world.now = date("2026-07-10")
+        try fitsEntry ? world.deleteCustomer() : world.insert(.customer(world.customer.erased))
+        try world.advance(days: 60)
+        let late = try drafts(of: id, in: world)
+        #expect(late.map(\.total) == [500, 500, 500] && late.allSatisfy { $0.isErased })
+        #expect(world.attempts.count == 1)
+    }
+
+    @Test("a trial that pauses has no missed period", arguments: [true, false], [true, false])
+    func deletedAfterTrial(hasCard: Bool, isLate: Bool) throws {
+        let world = World(hasCard: hasCard)
+        try world.subscribe(world.price(1000)) { ($0.trialDays, $0.trialEnding) = (5, .pause) }
+        if !isLate { try world.advance(days: 6) }
+        world.now = date("2026-05-10")
+        try world.deleteCustomer()
+        try world.advance(days: 60)
+        #expect(world.invoices.map(\.total) == (hasCard ? [0, 1000, 1000] : [0]))
+    }
+
     @Test("the shop is asked about a plan that it may have chosen", arguments: ["500", "1500"])
     func chosenPlan(amount: String) throws {
         let move = try MovingWorld()

@@ -3,6 +3,7 @@ public import Primitives
 
 // Safety, as far as it is decided here:
 // - A period and its invoice are one decision, and the invoice's id follows from the period.
+// - Every period that began before a subscription's end gets its invoice: see `LateDrafts`.
 // - An invoice gets its one payment in the decision that finalizes it.
 // - No attempt is directed, and no invoice voided or paid otherwise, while an attempt is running.
 // - A customer's balance changes only together with a transaction of that amount.
@@ -91,6 +92,7 @@ public enum BillingEngine {
             try work.open(found.customer, alongWith: Renewal(work: work).needs(of: found))
             // A restore may have carried an ended subscription with a timer or a place in a list.
             work.put(found)
+            try LateDrafts(work: work).draftNext(of: found)
             try Renewal(work: work).step(found, until: until)
             try FirstPurchase(work: work).giveBack()
         case .due(let id, let until):

@@ -61,12 +61,17 @@ struct MovedCustomer {
         {
             Proration(work: work).assumeBilled(&new)
         }
+        if new.status.ended != nil {
+            new.isWaiting = old?.lacksInvoices == true
+            // Release 0.4.0 canceled without the mark, and Stripe may have billed a shorter period.
+            if let old, case .promised = old.custody, old.status.ended != nil, !new.isWaiting {
+                try LateDrafts(work: work).mark(&new)
+            }
+            if old?.lacksInvoices == true { new.dropLaterCancellation() }
+        }
         work.put(new)
         if new.status.ended != nil, old?.status.ended == nil {
             try SubscriptionEnding(work: work).stopInvoices(of: new)
-        }
-        if let old, case .promised = old.custody, old.status.ended != nil {
-            try MissedPeriods(work: work).draft(ofCanceled: new)
         }
     }
 

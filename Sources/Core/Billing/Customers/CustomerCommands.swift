@@ -100,22 +100,30 @@ struct CustomerCommands {
         work.shown = RecordID(.customerTransaction, transaction.id.stem)
     }
 
-    /// Ends as much as fits the entry. Anything else ends at its own next step, unbilled.
+    /// Ends as much as fits the entry. Anything else ends at its own next step, uncharged.
     func delete(_ id: CustomerID) throws(BillingStop) {
         try work.open(id)
-        let billing = work.billing
-        work.forgetCustomer()
+        let (billing, ending) = (work.billing, SubscriptionEnding(work: work))
         let subscriptions: [Subscription] = try work.all(billing.subscriptions.map(\.stem))
         try work.load(
             (subscriptions.flatMap(\.invoices) + billing.invoices).map { .record($0.row) })
-        var room = BillingBounds.decisionByteCountMax
-        for subscription in subscriptions {
+        var (room, others) = (BillingBounds.decisionByteCountMax, billing.invoices)
+        // These go first: their late drafts depend on this time, and after a trial on the card.
+        let isBehind = { (one: Subscription) in one.renews && one.period.end < work.now }
+        for subscription in subscriptions.filter(isBehind) {
+            room -= subscription.encoded.count
+            guard room >= 0 else { break }
+            try ending.end(subscription, at: work.now) { _ in true }
+            others += subscription.invoices
+        }
+        work.forgetCustomer()
+        for subscription in subscriptions where !isBehind(subscription) {
             let invoices: [Invoice] = try work.all(subscription.invoices.map(\.stem))
             room -= invoices.reduce(subscription.encoded.count) { $0 + $1.encoded.count }
             guard room >= 0 else { return }
-            try SubscriptionEnding(work: work).end(subscription, at: work.now)
+            try ending.end(subscription, at: work.now)
         }
-        for invoice: Invoice in try work.all(billing.invoices.map(\.stem)) {
+        for invoice: Invoice in try work.all(others.map(\.stem)) {
             room -= invoice.encoded.count
             guard room >= 0 else { return }
             try Collecting(work: work).stop(invoice)

@@ -20,6 +20,7 @@ struct Drafting {
         let settings = try work.settings()
         invoice.footer = work.billing.footer ?? settings.footer
         invoice.customFields = work.billing.customFields
+        invoice.taxExemption = work.billing.taxExemption
         refresh(&invoice)
         work.tell(.invoiceCreated, id.row)
         return invoice

@@ -26,11 +26,14 @@ struct TentativeInvoice {
     func confirm(_ invoice: inout Invoice) throws(BillingStop) {
         guard let tentative = invoice.tentative else { return }
         invoice.tentative = nil
-        if var later = tentative.later, let present = try work.subscription(later.id),
-            present.status.ended == nil
-        {
+        if var later = tentative.later, let present = try work.subscription(later.id) {
             (later.version, later.invoices) = (present.version, present.invoices)
-            work.put(present.isErased ? later.erased : later)
+            if present.isErased { later = later.erased }
+            if present.status.ended == nil {
+                work.put(later)
+            } else {
+                try LateDrafts(work: work).follow(later, of: present)
+            }
         }
         for item: InvoiceItem in try work.all(tentative.newItems.map(\.stem)) {
             work.tell(.invoiceItemCreated, item.id.row)

@@ -84,7 +84,10 @@ struct FactList {
         if old == nil { add(.subscriptionCreated, new.id.row) }
         if case .canceled = new.status, old?.status.ended == nil {
             add(.subscriptionDeleted, new.id.row)
-        } else if let old, old.visible != new.visible {
+        } else if let old, old.visible != new.visible,
+            // A late draft moves the period of a subscription that the shop knows as deleted.
+            !old.lacksInvoices || old.period == new.period
+        {
             add(.subscriptionUpdated, new.id.row)
             if (old.status == .paused) != (new.status == .paused) {
                 add(new.status == .paused ? .subscriptionPaused : .subscriptionResumed, new.id.row)

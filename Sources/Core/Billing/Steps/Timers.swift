@@ -135,7 +135,7 @@ struct Timers {
         let invoices = try invoices(of: subscription).filter(\.advances)
         let hasEnded = subscription.status.ended != nil
         subscription.invoices = hasEnded ? [] : invoices.map(\.id)
-        subscription.isWaiting = try isHeldBack(subscription)
+        subscription.isWaiting = hasEnded ? changed.lacksInvoices : try isHeldBack(subscription)
         work.billing.subscriptions.set(subscription.id, isListed: !hasEnded)
         for one in invoices where hasEnded {
             // The stop of a running invoice may follow in a later entry, which a crash can lose.
@@ -155,6 +155,7 @@ struct Timers {
         }
         if let warning = subscription.warning, warning <= work.now { warn(&subscription) }
         subscription.due = subscription.testClock == nil ? due(of: subscription) : nil
+        if hasEnded { subscription.due = try LateDrafts(work: work).due(of: subscription) }
         work.put(subscription)
     }
 

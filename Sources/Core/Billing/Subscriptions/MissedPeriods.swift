@@ -1,8 +1,8 @@
 import Payments
 import Primitives
 
-/// Makes the invoices that a subscription still lacks when it is canceled, as after an outage.
-/// They are those of its renewals, with the same ids.
+/// Makes the invoices that a subscription still lacks when its merchant cancels it, as after an
+/// outage. They are those of its renewals, with the same ids.
 struct MissedPeriods {
     let work: BillingWork
 
@@ -14,8 +14,7 @@ struct MissedPeriods {
     /// A period in its first hour counts too. A cancellation stops its draft, as that of a renewal
     /// on time.
     static func exist(in subscription: Subscription, at time: Timestamp) -> Bool {
-        subscription.custody == .own && subscription.period.end < time
-            && [.trialing, .active, .pastDue, .unpaid].contains(subscription.status)
+        subscription.custody == .own && subscription.period.end < time && subscription.renews
     }
 
     /// Returns the subscription after as many of its overdue steps as fit one decision.
@@ -41,15 +40,9 @@ struct MissedPeriods {
         }
         return subscription
     }
+}
 
-    /// For one that was canceled while a move held it. The payer may have canceled at Stripe long
-    /// before, so these invoices stay drafts for the merchant, as those of an unpaid one do.
-    func draft(ofCanceled found: Subscription) throws(BillingStop) {
-        guard case .canceled(let time) = found.status else { return }
-        var subscription = found
-        subscription.status = .unpaid
-        subscription = try bill(subscription, upTo: time)
-        subscription.status = found.status
-        work.put(subscription)
-    }
+extension Subscription {
+    /// Whether its status lets one period follow the other.
+    var renews: Bool { [.trialing, .active, .pastDue, .unpaid].contains(status) }
 }

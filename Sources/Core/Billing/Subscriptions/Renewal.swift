@@ -24,7 +24,9 @@ struct Renewal {
         let ending = SubscriptionEnding(work: work)
         guard subscription.status.ended == nil else { return false }
         guard !work.isCustomerGone else {
-            try ending.end(subscription, at: work.now)
+            // A timer that is on time ends it with its period, so that no further one has begun.
+            let isOnTime = work.now < found.period.end.adding(hours: 1)
+            try ending.end(subscription, at: isOnTime ? min(work.now, found.period.end) : work.now)
             return true
         }
         subscription.isWaiting =
@@ -42,10 +44,7 @@ struct Renewal {
         } else if let planned = subscription.cancellation, planned.at <= time {
             try ending.endAsPlanned(subscription, at: max(planned.at, planned.requested))
         } else {
-            let hasCome = { (end: Timestamp?) in end.map { $0 <= time } ?? false }
-            subscription.discounts.removeAll { hasCome($0.end) }
-            if hasCome(work.billing.discount?.end) { work.billing.discount = nil }
-            if hasCome(subscription.collectionPause?.resumes) { subscription.collectionPause = nil }
+            expireTerms(of: &subscription, at: time)
             if subscription.warning == time { Timers(work: work).warn(&subscription) }
             if subscription.notice == time {
                 subscription.announcedRenewal = subscription.period.end
@@ -70,11 +69,24 @@ struct Renewal {
         return subscription
     }
 
-    private func renew(_ found: Subscription) throws(BillingStop) {
-        var subscription = found
+    /// Ends the discounts and the pause whose time has come.
+    func expireTerms(of subscription: inout Subscription, at time: Timestamp) {
+        let hasCome = { (end: Timestamp?) in end.map { $0 <= time } ?? false }
+        subscription.discounts.removeAll { hasCome($0.end) }
+        if hasCome(work.billing.discount?.end) { work.billing.discount = nil }
+        if hasCome(subscription.collectionPause?.resumes) { subscription.collectionPause = nil }
+    }
+
+    private func renew(_ subscription: Subscription) throws(BillingStop) {
         if subscription.isInTrial, let ending = try ending(of: subscription) {
             return try endTrial(of: subscription, by: ending)
         }
+        try beginPeriod(of: subscription)
+    }
+
+    /// Stores the subscription in its next period, and the draft for that.
+    func beginPeriod(of found: Subscription) throws(BillingStop) {
+        var subscription = found
         if subscription.status == .trialing { subscription.status = .active }
         let (last, start) = (subscription.period, subscription.period.end)
         let end = subscription.schedule.cycle(containing: start).end
@@ -91,7 +103,8 @@ struct Renewal {
         work.renewal = id
         defer { work.renewal = nil }
         guard let draft = try billing.draft(id, .cycle, of: &subscription, amounts, period: last),
-            subscription.status != .unpaid, subscription.collectionPause?.behavior != .keepAsDraft
+            subscription.status.ended == nil, subscription.status != .unpaid,
+            subscription.collectionPause?.behavior != .keepAsDraft
         else { return }
         billing.schedule(draft, after: start)
     }

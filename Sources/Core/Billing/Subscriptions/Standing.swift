@@ -71,17 +71,6 @@ struct Standing {
         switch isLast ? try work.settings().lastResort : .leavePastDue {
         case .leavePastDue: work.put(subscription)
         case .cancel:
-            // After an outage the last retry can overtake renewals. Their invoices stay drafts.
-            if MissedPeriods.exist(in: subscription, at: work.now) {
-                let listed: [Invoice] = try work.all(subscription.invoices.map(\.stem))
-                if !listed.contains(where: isSpared) {
-                    subscription = try MissedPeriods(work: work).bill(subscription, upTo: work.now)
-                }
-                // A planned end among those steps has spared them.
-                if subscription.status.ended != nil {
-                    return try ending.stopInvoices(of: subscription)
-                }
-            }
             try ending.end(subscription, at: work.now, reason: "payment_failed", sparing: isSpared)
         case .markUnpaid:
             subscription.status = .unpaid

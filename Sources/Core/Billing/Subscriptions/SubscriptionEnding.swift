@@ -21,7 +21,7 @@ struct SubscriptionEnding {
             return found.period != stored.period
         }
         var subscription = found
-        subscription.cancellation = nil
+        subscription.cancellation = found.cancellation.flatMap { $0.at < work.now ? $0 : nil }
         subscription.cancellationDetails.feedback =
             request.feedback ?? found.cancellationDetails.feedback
         subscription.cancellationDetails.comment =
@@ -36,7 +36,7 @@ struct SubscriptionEnding {
         guard !MissedPeriods.exist(in: found, at: work.now) else {
             // Its timer bills the periods that did not fit, and then ends it at this time.
             subscription.cancellation =
-                found.cancellation.flatMap { $0.at < work.now ? $0 : nil }
+                subscription.cancellation
                 ?? Subscription.Cancellation(
                     at: work.now, isAtPeriodEnd: false, requested: work.now)
             work.put(subscription)
@@ -104,12 +104,15 @@ struct SubscriptionEnding {
         {
             return try expire(found, at: time)
         }
-        subscription.status = .canceled(at: time)
+        // While billing is behind, a planned end may have come first.
+        let planned = found.cancellation.map { max($0.at, $0.requested) } ?? time
+        subscription.status = .canceled(at: min(time, planned))
         subscription.cancellationDetails.reason =
-            reason ?? found.cancellationDetails.reason ?? "cancellation_requested"
-        if subscription.cancellation.map({ $0.at > time }) == true {
-            subscription.cancellation = nil
-        }
+            (planned < time ? nil : reason) ?? found.cancellationDetails.reason
+            ?? "cancellation_requested"
+        subscription.isWaiting = false
+        if found.renews { try LateDrafts(work: work).mark(&subscription) }
+        subscription.dropLaterCancellation()
         work.put(subscription)
         try stopInvoices(of: subscription, sparing: isSpared)
     }

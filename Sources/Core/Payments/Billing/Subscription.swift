@@ -132,7 +132,8 @@ public struct Subscription: Hashable, Sendable {
     public var latestInvoice: InvoiceID?
     /// Its invoices that still advance by themselves, oldest first.
     public var invoices: [InvoiceID] = []
-    /// Whether its next period, or its expiry, waits for an attempt of one of these.
+    /// Whether its next period, or its expiry, waits for an attempt of one of these. After its
+    /// cancellation, whether earlier periods still wait for their invoices.
     public var isWaiting = false
     /// An anchor before which no time is billed, as it was set without proration.
     public var freeUntil: Timestamp?
@@ -232,8 +233,8 @@ extension Subscription: StoredRecord {
 
     public var aging: Aging {
         Aging(
-            lastUsed: status.ended, followsTestClock: true, awaitsParties: status.ended == nil,
-            uses: latestInvoice?.stem)
+            lastUsed: status.ended, followsTestClock: true,
+            awaitsParties: status.ended == nil || isWaiting, uses: latestInvoice?.stem)
     }
     public var label: String { "subscription \(id)" }
     public var texts: FreeTexts {
