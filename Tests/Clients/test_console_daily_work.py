@@ -105,6 +105,10 @@ def test_an_invoice_with_a_coupon_is_written_charged_and_found(shop: Merchant, t
         tab.search(text)
         expect(tab.row(number)).to_contain_text(f"{day:%b} {day.day}, {day.year}")
 
+    tab.open("invoices")
+    tab.begin("Create invoice", payer)
+    expect(tab.dialog.get_by_label("Currency")).to_have_value("JPY")
+
 
 def test_a_subscription_and_its_change_charge_their_previews_once(shop: Merchant, tab: Tab) -> None:
     v1, clocks, start = shop.v1, shop.v1.test_helpers.test_clocks, int(time.time()) - 90 * DAY

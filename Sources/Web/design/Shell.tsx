@@ -106,7 +106,7 @@ export function Shell({ name, navigation, top, foot, children }: ShellProps): JS
         <a className="skip" href="#main" onClick={skip}>Skip to content</a>
         <div className="side-head">
           <Logo />
-          <div className="side-name"><strong>Sunny</strong><span title={name}>{name}</span></div>
+          <div className="side-name"><strong>Sunny</strong><span>{name}</span></div>
           <Button aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>Menu</Button>
         </div>
         <div className="side-body">

@@ -29,8 +29,9 @@ export function CreateInvoice({ of }: { of?: Customer }): JSX.Element {
   const kind = of ? undefined : "primary";
   return (
     <Action label="Create invoice" submit="Create draft" kind={kind} run={create}>
-      <PayerFields of={of} />
-      <CurrencyField currency={of?.currency ?? undefined} />
+      <PayerFields of={of}>
+        {({ currency }) => <CurrencyField currency={currency ?? undefined} />}
+      </PayerFields>
       <CouponAndTaxFields />
       <TextArea label="Memo" name="memo" hint="The customer sees it." maxLength={1500} />
     </Action>

@@ -34,7 +34,12 @@ async function findCustomers(text: string, signal: AbortSignal): Promise<List<Op
   return { ...list, data };
 }
 
-function MethodField({ customer }: { customer: string }): JSX.Element {
+interface PayerProps {
+  /** Further fields, whose first values depend on the customer. */
+  children?: (customer: Customer) => JSX.Element;
+}
+
+function CustomerFields({ customer, children }: PayerProps & { customer: string }): JSX.Element {
   const path = `/v1/customers/${customer}`;
   const found = usePolling(customer, (signal) => Promise.all([
     get<Customer>(path, {}, signal),
@@ -42,20 +47,25 @@ function MethodField({ customer }: { customer: string }): JSX.Element {
   ]));
   return (
     <Loaded from={found}>
-      {([{ invoice_settings, default_source }, { data }]) => {
+      {([payer, { data }]) => {
         const options = data.map((it): Option => [it.id, methodName(it)]);
-        if (invoice_settings?.default_payment_method || default_source) {
+        if (payer.invoice_settings?.default_payment_method || payer.default_source) {
           options.unshift(["default", "The customer's default"]);
         }
         options.push(["page", "The customer pays on the invoice's page"]);
-        return <Select label="Payment method" name="method" options={options} />;
+        return (
+          <>
+            <Select label="Payment method" name="method" options={options} />
+            {children?.(payer)}
+          </>
+        );
       }}
     </Loaded>
   );
 }
 
 /** The customer, unless it is given, and the payment method. */
-export function PayerFields({ of }: { of?: Customer }): JSX.Element {
+export function PayerFields({ of, children }: PayerProps & { of?: Customer }): JSX.Element {
   const [id, setID] = useState(of?.id ?? "");
   return (
     <>
@@ -69,7 +79,7 @@ export function PayerFields({ of }: { of?: Customer }): JSX.Element {
           onChange={setID}
         />
       )}
-      {id && <MethodField key={id} customer={id} />}
+      {id && <CustomerFields key={id} customer={id}>{children}</CustomerFields>}
     </>
   );
 }
