@@ -20,7 +20,9 @@ extension CollectionProgress {
                 needsAuthentication: reason == .authenticationRequired)
             // The reason of a scheme's code would speak of the card.
             let hasCode = attempt.failure?.responseCode.isEmpty == false
-            if let row, let reason {
+            if attempt.hasLapsed {
+                fault = Fault(.failed(.processingError), RefusalRow(.gateway, .afterFault))
+            } else if let row, let reason {
                 fault = Fault(.failed(hasCode ? .processorRefused : reason), row)
             }
         case .requiresAction: state = .challenged(isPending: false)
@@ -45,6 +47,13 @@ extension CollectionProgress {
 }
 
 extension Attempt {
+    /// Whether its hold ended at the processor before the approval arrived, as in days of downtime.
+    /// An issuer's decline of a card always has a code.
+    fileprivate var hasLapsed: Bool {
+        state == .declined(Decline(reason: .generic)) && presence.isMerchantInitiated
+            && presence.regional == nil
+    }
+
     /// A card that the processor misses may be back with another key, and no issuer has seen it.
     fileprivate var isFinal: Bool {
         [.never, .withPayer].contains(refusalRow?.retry) && failure?.reason != .cardRemoved
