@@ -200,7 +200,8 @@ actor FolderReader: LoopActor {
         }
         var gathered = Dictionary(
             uniqueKeysWithValues: places.map { ($0, [ClearingBatch.Entry]()) })
-        let locator = LineLocator(source: source.name, isBank: source.isBank, view: view)
+        let locator = LineLocator(
+            source: source.name, isBank: source.isBank, view: view, isBinding: true)
         var portions = start
         var count = 0
         while !portions.hasEnded, !gathered.isEmpty {

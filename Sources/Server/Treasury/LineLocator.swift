@@ -17,6 +17,8 @@ struct LineLocator: Sendable {
     let source: String
     let isBank: Bool
     let view: ShardView
+    /// Whether the lines go to their shards now, so that every reader has to find the same ones.
+    var isBinding = false
     private var first: MerchantShard { view.shards[0] }
 
     /// Time for an election and a read.
@@ -50,6 +52,8 @@ struct LineLocator: Sendable {
                 guard await find(asked, of: lines, at: place, &found) else { return nil }
             }
         }
+        let unknown = lines.indices.filter { found[$0] == nil }.map { lines[$0] }
+        guard await disown(unknown, at: view.places.filter { $0 != 0 }) else { return nil }
         return found.map { $0?.place ?? 0 }
     }
 
@@ -63,6 +67,8 @@ struct LineLocator: Sendable {
                 let open = own.filter { found[$0] == nil }
                 guard await find(open, of: lines, at: place, &found) else { return nil }
             }
+            let unknown = own.filter { found[$0] == nil }.map { lines[$0] }
+            guard await disown(unknown, at: family.filter { $0 != shard }) else { return nil }
         }
         if let unknown = byShard.keys.filter({ !view.has($0) }).min(),
             await !view.isSureOfLacking(unknown)
@@ -70,6 +76,20 @@ struct LineLocator: Sendable {
             return nil
         }
         return zip(found, named).map { $0?.place ?? (view.has($1) ? $1 : 0) }
+    }
+
+    /// See `LineClaims`.
+    private func disown(_ lines: [ClearingLine], at places: [Int]) async -> Bool {
+        guard isBinding, first.host.clusterVersion.supports(.adoptionFacts) else { return true }
+        for portion in lines.chunks(of: Self.askedCountMax) {
+            let ask = ClearingAsk.inbox(source: source, .early(.disown(Array(portion))))
+            for place in places {
+                let answer = await view.ask(
+                    ask, of: place, deadline: first.loop.now + Self.patience)
+                guard case .break(.done)? = answer else { return false }
+            }
+        }
+        return true
     }
 
     private func family(of place: Int) -> [Int] {

@@ -118,7 +118,8 @@ extension Treasury {
                 ).with(money(of: entry.line, from: source), in: shard.host.clusterVersion)
                 if kind != .duplicate { keep(LostLine(entry.line), in: &found) }
                 breaks.append(.break(found))
-                intake.facts += EarlyNotices(treasury: self).keeping(entry.line, of: found)
+                intake.facts += EarlyNotices(treasury: self).keeping(
+                    EarlyLine(entry.line), of: found)
             }
         }
         let before = cursor

@@ -187,6 +187,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 }
                 return await treasury.resend(payment, attempt: attempt, note: note)
             }.map { .resent($0) }
+        case .inbox(let name, .early(let ask)):
+            return await EarlyNotices(treasury: self).answer(ask, about: name).map { .break($0) }
         case .inbox(let name, let ask):
             guard let source = sources.first(where: { $0.name == name }) else { return nil }
             return await Inbox(treasury: self, source: source).answer(ask).map { .inbox($0) }
@@ -196,19 +198,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 .map { .forwarded($0) }
         case .books(let ask): return await Bookkeeper(treasury: self).answer(ask)
         case .find(let source, let lines):
-            await prefetch(lines, at: source)
-            var times: [Timestamp?] = []
-            for line in lines {
-                var begun = await attempt(of: line, at: source)?.created
-                // The shard that would adopt a line has it, unless another has its payment.
-                if begun == nil, shard.window[source].map({ $0.kind != .books }) == true,
-                    await LostMoney(treasury: self).merchant(of: line, at: source) != nil
-                {
-                    begun = Timestamp(milliseconds: 0)
-                }
-                times.append(begun)
-            }
-            return .found(times)
+            return .found(await LineClaims(treasury: self, source: source).find(lines))
         }
     }
 
@@ -281,6 +271,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
         let now = shard.clock.nextStamp()
         if await deadlines.isDelayed { return now }
         if await shard.openedAt != nil, await DoubleDesk(treasury: self).hasUnchecked { return now }
+        // An adoption in another shard makes no entry here.
+        if await !EarlyNotices(treasury: self).waiting().isEmpty { return now }
         for bank in sources where bank.isBank && shard.host.clusterVersion.supports(.settlement) {
             let today = CivilDay(shard.clock.now(isLive: bank.isLive))
             guard await replica.cursor(of: bank.name).payoutDay == today else { return now }

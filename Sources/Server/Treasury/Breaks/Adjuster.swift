@@ -1,5 +1,6 @@
 import Clearing
 import Cluster
+import Connectors
 import Gateway
 import Payments
 import Primitives
@@ -14,7 +15,9 @@ struct Adjuster {
     private var replica: Replica<GatewayMachine> { treasury.replica }
 
     /// Nil when it has to be sent again.
-    func enter(_ booking: BreakBooking, isTrial: Bool) async -> BreakAnswer? {
+    func enter(_ booking: BreakBooking, _ line: EarlyLine? = nil, isTrial: Bool) async
+        -> BreakAnswer?
+    {
         await treasury.enterLane()
         defer { treasury.leaveLane() }
         var adjustment = booking.adjustment
@@ -47,7 +50,7 @@ struct Adjuster {
             guard case (let actor, var clearing)? = try? await treasury.hold(id) else { return nil }
             held = actor
             do {
-                adjustment = try clearing.take(booking)
+                adjustment = try await take(booking, line, &clearing)
                 facts = await self.facts(of: clearing, actor, isTrial: isTrial)
             } catch { refusal = BreakAnswer(error) }
         }
@@ -57,6 +60,28 @@ struct Adjuster {
         await held?.release()
         if !isTrial { await treasury.wake() }
         return isCommitted ? refusal ?? .done(booking.text(of: adjustment)) : nil
+    }
+
+    /// A kept line that names the payment is taken as in its file. Otherwise the booking settles an
+    /// item of its amount.
+    private func take(
+        _ booking: BreakBooking, _ line: EarlyLine?, _ clearing: inout PaymentClearing
+    )
+        async throws(LineFault) -> Adjustment
+    {
+        var adjustment = booking.adjustment
+        let (payment, currency) = (clearing.payment, clearing.payment.terms.amount.currency)
+        guard let line, let place = await treasury.attempt(of: line.lookup, at: adjustment.link),
+            place.payment == payment.id,
+            let account = try? line.apply(to: &clearing, attempt: place.number)
+        else { return try clearing.take(booking) }
+        adjustment.owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        adjustment.to = account
+        if case .mapped(let row) = line, !row.kind.isNotice, currency != adjustment.amount.currency
+        {
+            adjustment.converted = Money(minorUnits: row.gross.units, currency: currency)
+        }
+        return adjustment
     }
 
     /// The events of a payment, with all that follows from them as from a line.

@@ -133,7 +133,7 @@ struct BreakDesk {
             booking = try BreakBooking(
                 action, on: found, given: amount, in: context, random: shard.random)
         } catch { return .refused("\(error)") }
-        let trial = await send(booking, isTrial: true)
+        let trial = await send(booking, of: found, isTrial: true)
         guard case .done(let text)? = trial, !isTrial else { return trial }
         (found.booking, found.resolution) = (booking, "\(text): \(note)")
         let isStored = await inLane {
@@ -143,8 +143,16 @@ struct BreakDesk {
         return isStored ? await deliver(found) : nil
     }
 
-    private func send(_ booking: BreakBooking, isTrial: Bool) async -> BreakAnswer? {
-        await ask(.enter(booking, isTrial: isTrial), in: booking.adjustment.stem.slot)
+    private func send(_ booking: BreakBooking, of found: ClearingBreak, isTrial: Bool) async
+        -> BreakAnswer?
+    {
+        let (early, slot) = (EarlyNotices(treasury: treasury), booking.adjustment.stem.slot)
+        guard case .book = booking.action, let line = await early.line(of: found) else {
+            return await ask(.enter(booking, isTrial: isTrial), in: slot)
+        }
+        return await early.ask(
+            .enter(booking, line, isTrial: isTrial), of: shard.place.directory.view.place(of: slot),
+            about: found.source)
     }
 
     /// Asks the shard of a slot, which may be this one.
@@ -163,7 +171,7 @@ struct BreakDesk {
         guard let booking = found.booking, booking.isDue else {
             return .done(found.resolution ?? "")
         }
-        let answer = await send(booking, isTrial: false)
+        let answer = await send(booking, of: found, isTrial: false)
         await treasury.wake()
         guard let answer, answer != .noSuchBreak else { return nil }
         return await inLane { () -> BreakAnswer? in

@@ -54,6 +54,8 @@ struct Inbox {
                 let counter = await RowCounter(marks, file: label, of: source, treasury)
                 return await store(counter.subtracting(marks)) ? .done : nil
             }
+        // `EarlyNotices` answers it.
+        case .early: return nil
         case .rows(let count):
             var rows = await replica.inboxRows(InboxRow.list(of: source.name), count: count)
             for case .transfer(let one) in await replica.inboxRows(
@@ -232,6 +234,8 @@ struct Inbox {
                 ).with(BreakMoney(entry.line.content), in: shard.host.clusterVersion)
                 treasury.keep(lost(entry.line.content), in: &found)
                 rows.append(.break(found))
+                intake.facts += EarlyNotices(treasury: treasury).keeping(
+                    EarlyLine(entry.line.content), of: found)
             }
         }
         if end > file.place || file.lines.count == 0, let counted = await counter.rows() {

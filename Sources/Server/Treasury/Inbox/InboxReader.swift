@@ -308,14 +308,16 @@ actor InboxReader: LoopActor {
         let named: [ClearingLine?] = lines.map {
             switch $0.content {
             case .bank(let line): line.kind == .transfer ? nil : line
-            case .acquirer(let line): line.lookup
+            case .acquirer(let line): line.distinctLookup
             case .debit(let line):
                 ClearingLine(
                     .sale, reference: line.reference.attempt, item: "", amount: 0, currency: "")
             case .unclear, .ignored: nil
             }
         }
-        let locator = LineLocator(source: source.name, isBank: source.isBank, view: view)
+        let locator = LineLocator(
+            source: source.name, isBank: source.isBank, view: view, isBinding: source.mapping != nil
+        )
         guard var found = await locator.places(of: named.compactMap { $0 })?[...] else {
             return nil
         }
@@ -408,5 +410,14 @@ actor InboxReader: LoopActor {
             guard let reason = refusal.reason else { continue }
             onNotice(.foreignFileRefused(source: source.name, name: refusal.name, reason: reason))
         }
+    }
+}
+
+extension AcquirerLine {
+    /// A shard that disowns this row still claims the later rows of its payment.
+    fileprivate var distinctLookup: ClearingLine? {
+        guard var line = lookup else { return nil }
+        (line.amount, line.due) = (gross.units, day)
+        return line
     }
 }

@@ -1,76 +1,153 @@
 import Clearing
 import Cluster
+import Environment
 import Gateway
 import Payments
 import Primitives
+import WebWire
 
 /// Applies a host's disputes, fraud warnings and returned refunds that a restored shard has read
 /// before their lost payments were adopted. A merchant who never sees a dispute loses it.
 ///
-///     the line ─▶ a break, and a row with the line ─▶ the adoption ─▶ one entry: events, break
+///     the line ─▶ a break, and a row with the line ─▶ the adoption, in any shard ─▶ a trial there
+///        ├─ a notice ─▶ that shard's entry ─▶ the break ends
+///        └─ money ────▶ a booking, as an operator's (`BreakDesk`)
+///
+/// A notice may be repeated. A booking is entered once, and excludes any other decision.
 struct EarlyNotices {
     let treasury: Treasury
     private var shard: ShardGateway { treasury.shard }
     private var replica: Replica<GatewayMachine> { treasury.replica }
 
     private static let list = "/early"
-    private static let kinds: [ClearingLine.Kind] = [
-        .inquiry, .dispute, .disputeClosed, .chargeback, .fraudWarning, .refundReturned,
-    ]
+    private static let taken = "its payment has taken it"
 
-    /// The fact that keeps such a line beside its break; none for any other line.
-    func keeping(_ line: ClearingLine, of found: ClearingBreak) -> [ShardEvent] {
+    // MARK: In the break's shard
+
+    /// The fact that keeps such a line beside its break.
+    func keeping(_ line: @autoclosure () -> EarlyLine?, of found: ClearingBreak) -> [ShardEvent] {
         guard shard.window[found.source] != nil, shard.host.clusterVersion.supports(.adoptionFacts),
-            Self.kinds.contains(line.kind), found.kind == .missingWithUs || found.kind == .state,
-            !CardNumber.appears(in: line.reference), !CardNumber.appears(in: line.item)
+            found.kind == .missingWithUs || found.kind == .state, let line = line()
         else { return [] }
-        var kept = line
-        if !kept.detail.isToken || CardNumber.appears(in: kept.detail) { kept.detail = "" }
-        return [.stored([.inbox(.mark(source: Self.list, key: found.id, label: kept.text))])]
+        let label = Base64.encoded(line.encoded)
+        return [.stored([.inbox(.mark(source: Self.list, key: found.id, label: label))])]
+    }
+
+    func line(of found: ClearingBreak) async -> EarlyLine? {
+        guard shard.window[found.source] != nil, found.isOfLine, found.line == nil,
+            case .mark(_, _, let text)? = await replica.inboxRow(
+                InboxRow.id(found.id, of: Self.list))
+        else { return nil }
+        return Base64.decoded(Array(text.utf8)).flatMap { try? EarlyLine(encoded: $0) }
     }
 
     /// In the order of the files, so that a case opens before it closes.
+    func waiting() async -> [(found: ClearingBreak, line: EarlyLine)] {
+        guard !shard.window.all.isEmpty else { return [] }
+        var all: [(found: ClearingBreak, line: EarlyLine, turn: [Int64])] = []
+        for found in await replica.openBreaks() {
+            guard let line = await line(of: found) else { continue }
+            var turn = found.id.split(separator: ":").compactMap { Int64($0) }
+            // Mapped files have no numbers.
+            if case .mapped(let row) = line {
+                turn = [row.day?.number ?? 0, found.since.milliseconds] + turn.suffix(1)
+            }
+            all.append((found, line, turn))
+        }
+        return all.sorted { $0.turn.lexicographicallyPrecedes($1.turn) }.map { ($0.found, $0.line) }
+    }
+
     func apply() async {
-        guard !shard.window.all.isEmpty else { return }
-        let open = await replica.openBreaks().filter { $0.isOfLine && $0.line == nil }
-            .map { found in (found.id.split(separator: ":").compactMap { Int($0) }, found) }
-            .sorted { $0.0.lexicographicallyPrecedes($1.0) }
-        for (_, found) in open where !shard.hasEnded {
-            if let line = await line(of: found) { await apply(line, of: found) }
+        let all = await waiting()
+        for source in treasury.sources {
+            let own = all.filter { $0.found.source == source.name }
+            guard !own.isEmpty else { continue }
+            let locator = LineLocator(
+                source: source.name, isBank: false, view: shard.place.directory.view)
+            for (one, place) in zip(own, await locator.places(of: own.map(\.line.lookup)) ?? []) {
+                guard !shard.hasEnded, await apply(one.line, of: one.found, at: place) else {
+                    break
+                }
+            }
         }
     }
 
-    private func line(of found: ClearingBreak) async -> ClearingLine? {
-        let row = await replica.inboxRow(InboxRow.id(found.id, of: Self.list))
-        guard case .mark(_, _, let text)? = row else { return nil }
-        return try? ClearingLine(text: text)
-    }
-
-    private func apply(_ line: ClearingLine, of given: ClearingBreak) async {
-        await treasury.enterLane()
-        defer { treasury.leaveLane() }
-        guard var found = await replica.clearingBreak(given.id), found == given,
-            let place = await LostMoney(treasury: treasury).place(
-                of: .host(line), at: found.source),
-            case (let actor, var clearing)? = try? await treasury.hold(place.payment)
-        else { return }
-        if (try? clearing.take(line, attempt: place.number)) != nil,
-            await !isDecided(line, since: found.since)
-        {
-            found.explain("its payment has taken it")
-            let facts = await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
-            _ = await shard.proposeCertainly(facts + [.stored([.break(found)])])
+    /// False without an answer: later lines must not overtake this one.
+    private func apply(_ line: EarlyLine, of given: ClearingBreak, at place: Int) async -> Bool {
+        let trial = await ask(.offer(line, isTrial: true), of: place, about: given.source)
+        guard case .done(let text)? = trial, let payment = PaymentID(text),
+            await !isDecided(line, of: payment, at: given.source),
+            await replica.clearingBreak(given.id) == given
+        else { return trial != nil }
+        guard given.difference == nil else {
+            let booking = BreakAsk.end(
+                id: given.id, .book(payment), amount: nil, note: Self.taken, isTrial: false)
+            return await BreakDesk(treasury: treasury).answer(booking) != nil
         }
-        await actor.release()
+        let answer = await ask(.offer(line, isTrial: false), of: place, about: given.source)
+        guard case .done? = answer else { return answer != nil }
+        return await treasury.inLane { treasury in
+            guard var found = await treasury.replica.clearingBreak(given.id), found == given else {
+                return true
+            }
+            found.explain(Self.taken)
+            return await treasury.store([.break(found)])
+        }
     }
 
-    /// Whether an operator has booked the case's chargeback. Its notice would take the money again.
-    private func isDecided(_ notice: ClearingLine, since time: Timestamp) async -> Bool {
-        for ended in await replica.allBreaks(areOpen: false, since: time)
-        where ended.booking != nil && ended.line == nil {
-            guard let other = await line(of: ended) else { continue }
-            if other.reference == notice.reference, other.item == notice.item { return true }
+    /// Whether an operator has put the case's money elsewhere. This line would move it again.
+    private func isDecided(_ own: EarlyLine, of payment: PaymentID, at source: String) async -> Bool
+    {
+        let opening = shard.window[source]?.oldestEnd
+        let since = opening?.advanced(byMilliseconds: -Doubt.marginMilliseconds)
+        for ended in await replica.allBreaks(areOpen: false, since: since)
+        where ended.booking.map({ $0.action != .book(payment) }) == true {
+            if await line(of: ended)?.mayShareCase(with: own) == true { return true }
         }
         return false
+    }
+
+    /// Asks a shard, which may be this one.
+    func ask(_ ask: EarlyAsk, of place: Int, about source: String) async -> BreakAnswer? {
+        if place == Int(shard.group.rawValue) { return await answer(ask, about: source) }
+        let reply = await shard.place.directory.view.ask(
+            .inbox(source: source, .early(ask)), of: place,
+            deadline: shard.loop.now + BreakDesk.patience)
+        return if case .break(let own)? = reply { own } else { nil }
+    }
+
+    // MARK: In the payment's shard
+
+    /// Nil when it has to be sent again.
+    func answer(_ ask: EarlyAsk, about source: String) async -> BreakAnswer? {
+        guard await !shard.isClosed else { return nil }
+        switch ask {
+        case .disown(let lines):
+            let isDone = await LineClaims(treasury: treasury, source: source).disown(lines)
+            return isDone ? .done("") : .refused("the lines have to be located again")
+        case .offer(let line, let isTrial): return await take(line, at: source, isTrial: isTrial)
+        case .enter(let booking, let line, let isTrial):
+            return await Adjuster(treasury: treasury).enter(booking, line, isTrial: isTrial)
+        }
+    }
+
+    private func take(_ line: EarlyLine, at source: String, isTrial: Bool) async -> BreakAnswer? {
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        guard let place = await treasury.attempt(of: line.lookup, at: source),
+            case (let actor, var clearing)? = try? await treasury.hold(place.payment)
+        else { return .refused("its payment is unknown") }
+        var answer: BreakAnswer? = .done("\(place.payment)")
+        do {
+            _ = try line.apply(to: &clearing, attempt: place.number)
+            if !isTrial, !clearing.events.isEmpty {
+                let facts = await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
+                if await !shard.proposeCertainly(facts) { answer = nil }
+                // The end of its case may wait in this shard.
+                await treasury.wake()
+            }
+        } catch { answer = BreakAnswer(error) }
+        await actor.release()
+        return answer
     }
 }

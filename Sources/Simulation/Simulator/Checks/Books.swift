@@ -36,24 +36,12 @@ struct Books {
             + JournaledPayment.all(atHost: snapshot.transactions, files: host, attempts: names)
         let attempts = Dictionary(grouping: journaled, by: \.attempt)
         let isRestored = run.operations.restoreCount > 0
-        let breaks = Dictionary(grouping: snapshot.money.flatMap(\.breaks)) {
-            names[$0.subject] ?? $0.subject
-        }
-        // Otherwise a host's early notice is applied after the adoption of its payment.
-        let keepsNotices =
-            run.folders.sources[0].mapping != nil || run.scenario.has(.upgrade)
-            || gateway.groups.count > gateway.shardCount
+        let breaks = Dictionary(grouping: snapshot.money.flatMap(\.breaks), by: \.subject)
         let compared = snapshot.payments.map { payment in
-            // A line that can be adopted has to be.
-            let early = payment.attempts.filter {
-                isRestored && keepsNotices && $0.arrangement == nil
-            }
-            .flatMap { breaks[$0.trace.reference] ?? [] }
-            .filter { $0.kind == .missingWithUs && $0.line == nil }
-            return PaymentComparison(
+            PaymentComparison(
                 payment: payment,
                 theirs: payment.attempts.flatMap { attempts[$0.trace.reference] ?? [] },
-                breaks: early + (breaks["\(payment.id)"] ?? []),
+                breaks: breaks["\(payment.id)"] ?? [],
                 processors: others.processors.filter { one in
                     payment.attempts.contains { $0.trace.link == one.link.name }
                 }, isRestored: isRestored)

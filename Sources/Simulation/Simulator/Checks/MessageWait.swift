@@ -65,6 +65,7 @@ struct MessageWait {
     }
 
     private func patience(for one: PaymentComparison) -> Duration {
+        if let timeout = one.closeTimeout { return Self.repetitions.first + timeout }
         guard givenUp[one.payment.id] == one.payment.version else {
             if one.payment.awaitsFirstUse { return Self.pollPause }
             // A refund without a key is repeated only after many quiet periods.

@@ -19,8 +19,8 @@ struct PaymentComparison {
         var net: Int64 { captured - refunded - disputed }
     }
 
-    /// The reasons for which a payment may differ from the journal, or have an open break. All
-    /// but the last follow from orders and acts, and not from a break.
+    /// The reasons for which a payment may differ from the journal, or have an open break. They
+    /// follow from orders and acts, and not from a break.
     enum Cause: String {
         /// No batch has its money.
         case elsewhere = "settled_elsewhere"
@@ -39,8 +39,6 @@ struct PaymentComparison {
         case refusedSurplus = "surplus_refused"
         /// A bank's statement with a debit's return has overtaken the one with its credit.
         case returnedFirst = "debit_returned_first"
-        /// A host has told of a dispute or a returned refund before its lost payment was adopted.
-        case beforeAdoption = "told_before_adoption"
     }
 
     let payment: Payment
@@ -142,7 +140,6 @@ struct PaymentComparison {
             (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
-            (.beforeAdoption, breaks.contains { PaymentID($0.subject) == nil }),
         ]
         return all.filter(\.1).map(\.0)
     }
@@ -172,7 +169,7 @@ struct PaymentComparison {
     private var mayDiffer: Bool {
         let causes = causes
         if losesNotices, causes.contains(.elsewhere) { return true }
-        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .beforeAdoption]
+        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
@@ -180,7 +177,16 @@ struct PaymentComparison {
     var isSending: Bool {
         payment.nextEffect?.state == .open || payment.attempts.last?.state == .pending
             || payment.surpluses.contains(where: \.isDue) || payment.isDeferred
-            || payment.awaitsFirstUse
+            || payment.awaitsFirstUse || closeTimeout != nil
+    }
+
+    /// The time for which an accepted close awaits its notice. No jump of days shortens it.
+    var closeTimeout: Duration? {
+        guard let effect = payment.nextEffect,
+            case (.reversal, .accepted) = (effect.kind, effect.state),
+            let processor = processors.first(where: { $0.link.name == effect.trace.link })
+        else { return nil }
+        return WorldProcessor.connector(of: processor.kind)?.abilities.closeWithin
     }
 
     /// Whether Stripe may replay a 500 to its refund until the key expires.

@@ -2,6 +2,7 @@ import Acquirer
 import Chaos
 import Clearing
 import Gateway
+import Links
 import Node
 import Payments
 import Primitives
@@ -75,6 +76,10 @@ final class MoneyWorkload: Workload {
         counts["adopted_and_disputed"] = books.payments.count {
             $0.isAdopted && !$0.disputes.isEmpty
         }
+        counts["early_line_booked"] = books.snapshot.money.flatMap(\.adjustments).count {
+            $0.to == .processorClearing && $0.link == run.counterparts.hostLink.name
+        }
+        counts["inquiry_closed"] = own.flatMap(\.disputes).count { $0.status == .warningClosed }
         counts["payout_waited_for_list"] = sanctions?.waitedCount
         found += try shop.violations()
         guard plan.isAimed else { return found }
