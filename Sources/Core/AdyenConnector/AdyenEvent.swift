@@ -158,6 +158,10 @@ struct AdyenEvent {
         guard amount > 0, let id = ProcessorFacts(adyen: item)?.id else { return nil }
         let data = item["additionalData"]
         let code = (data["chargebackReasonCode"].text ?? data["rfiReasonCode"].text ?? "")
+        // The end of a case whose opening is lost must not pass for that of a chargeback.
+        let isOfInquiry =
+            data["rfiReasonCode"].text != nil && data["chargebackReasonCode"].text == nil
+        let stage = endsInquiry && isOfInquiry ? .inquiryClosed : stage
         return .disputed(
             ProcessorDispute(
                 id: id, stage: stage, amount: BookAmount(amount, currency),
