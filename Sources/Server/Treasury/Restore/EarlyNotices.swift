@@ -20,7 +20,7 @@ struct EarlyNotices {
     private var replica: Replica<GatewayMachine> { treasury.replica }
 
     private static let list = "/early"
-    private static let taken = "its payment has taken it"
+    static let taken = "its payment has taken it"
 
     // MARK: In the break's shard
 
@@ -58,14 +58,16 @@ struct EarlyNotices {
     }
 
     func apply() async {
-        let all = await waiting()
+        guard !shard.window.all.isEmpty else { return }
+        let (all, open) = await (waiting(), replica.openBreaks())
         for source in treasury.sources {
+            await EarlyRefunds(treasury: treasury, source: source.name).adopt(among: open)
             let own = all.filter { $0.found.source == source.name }
             guard !own.isEmpty else { continue }
             let locator = LineLocator(
                 source: source.name, isBank: false, view: shard.place.directory.view)
             for (one, place) in zip(own, await locator.places(of: own.map(\.line.lookup)) ?? []) {
-                guard !shard.hasEnded, await apply(one.line, of: one.found, at: place) else {
+                guard !shard.hasEnded, await apply(one.line, of: one.found, at: place, open) else {
                     break
                 }
             }
@@ -73,12 +75,17 @@ struct EarlyNotices {
     }
 
     /// False without an answer: later lines must not overtake this one.
-    private func apply(_ line: EarlyLine, of given: ClearingBreak, at place: Int) async -> Bool {
+    private func apply(
+        _ line: EarlyLine, of given: ClearingBreak, at place: Int, _ open: [ClearingBreak]
+    ) async -> Bool {
         let trial = await ask(.offer(line, isTrial: true), of: place, about: given.source)
         guard case .done(let text)? = trial, let payment = PaymentID(text),
             await !isDecided(line, of: payment, at: given.source),
             await replica.clearingBreak(given.id) == given
         else { return trial != nil }
+        // The payment may have come just now, and a dispute would leave no room for its refunds.
+        let refunds = EarlyRefunds(treasury: treasury, source: given.source)
+        guard await refunds.adopt(among: open, of: line.lookup.reference) else { return false }
         guard given.difference == nil else {
             let booking = BreakAsk.end(
                 id: given.id, .book(payment), amount: nil, note: Self.taken, isTrial: false)
@@ -126,6 +133,9 @@ struct EarlyNotices {
             let isDone = await LineClaims(treasury: treasury, source: source).disown(lines)
             return isDone ? .done("") : .refused("the lines have to be located again")
         case .offer(let line, let isTrial): return await take(line, at: source, isTrial: isTrial)
+        case .merchant(let line, let afterWin):
+            return await EarlyRefunds(treasury: treasury, source: source).merchant(
+                of: line, afterWin: afterWin)
         case .enter(let booking, let line, let isTrial):
             return await Adjuster(treasury: treasury).enter(booking, line, isTrial: isTrial)
         }

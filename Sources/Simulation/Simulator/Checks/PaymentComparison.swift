@@ -28,7 +28,7 @@ struct PaymentComparison {
         case failedCapture = "capture_failed"
         /// The processor has refunded while a refund of ours, which it never made, held the money.
         case rivalRefund = "refund_against_an_order"
-        /// The processor has refunded money that a dispute had taken.
+        /// A dispute has taken the money of the processor's own refund, or of a lost one.
         case disputedRefund = "refund_of_disputed_money"
         /// Adyen tells of a refused order only by a notice, which is lost.
         case unconfirmed = "refusal_never_told"
@@ -39,6 +39,10 @@ struct PaymentComparison {
         case refusedSurplus = "surplus_refused"
         /// A bank's statement with a debit's return has overtaken the one with its credit.
         case returnedFirst = "debit_returned_first"
+        /// A processor has not decided a dispute in months, or the notice of its loss is lost.
+        case undecided = "dispute_undecided"
+        /// Only a row of Adyen's report tells of a second case, and may as well be of the first.
+        case untoldCase = "second_case_never_told"
     }
 
     let payment: Payment
@@ -129,7 +133,7 @@ struct PaymentComparison {
             (.rivalRefund, isRefundUnmade && hasOwnRefund),
             (
                 .disputedRefund,
-                hasOwnRefund
+                (hasOwnRefund || isRestored && hasRefundBehindDispute)
                     && theirs.contains {
                         $0.count(.dispute) > 0
                             && $0.sum(.refund) + $0.sum(.dispute) / Int64($0.count(.dispute))
@@ -140,8 +144,28 @@ struct PaymentComparison {
             (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
+            (.undecided, isUndecided), (.untoldCase, hasUntoldCase),
         ]
         return all.filter(\.1).map(\.0)
+    }
+
+    private var hasRefundBehindDispute: Bool {
+        payment.amountDisputed > 0 && journaled.refunded > ours.refunded
+    }
+
+    private var isUndecided: Bool {
+        payment.hasOpenDispute
+            && theirs.contains {
+                $0.kind != nil
+                    && (losesNotices || isRestored
+                        || $0.count(.dispute) > $0.count(.disputeWon) + $0.count(.disputeLost))
+            }
+    }
+
+    private var hasUntoldCase: Bool {
+        (losesNotices || isRestored) && ours.disputeCount > 0
+            && theirs.contains { $0.kind == .adyen && $0.count(.dispute) > ours.disputeCount }
+            && !theirs.contains(where: \.hasOwnActs)
     }
 
     private var isRefundUndeducted: Bool {
@@ -169,7 +193,7 @@ struct PaymentComparison {
     private var mayDiffer: Bool {
         let causes = causes
         if losesNotices, causes.contains(.elsewhere) { return true }
-        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed]
+        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .untoldCase]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
@@ -209,9 +233,11 @@ struct PaymentComparison {
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
-        guard breaks.isEmpty else {
+        let rest = breaks.filter { !(isUndecided && $0.id.contains(":undecided-")) }
+        guard rest.isEmpty else {
             let isCaused = causes.contains { cause in
-                cause != .unprovenClose || breaks.allSatisfy { $0.kind == .unproven }
+                cause != .undecided
+                    && (cause != .unprovenClose || rest.allSatisfy { $0.kind == .unproven })
             }
             return isCaused ? nil : "P2 \(payment.id) has a break without a cause"
         }
