@@ -573,6 +573,10 @@ private struct Copy {
         var copy = Copy(.manual, offer: HoldOptions(allowsMulticapture: true))
         try copy.take(copy.line(.capture, 100, 10))
         for order in orders { try copy.order(order) }
+        var clearing = copy.clearing
+        clearing.adopt(copy.line(.capture, 300, 20), attempt: 0) { 5000 }
+        let dropped = copy.payment.amountCaptured > 700 ? ["\(Fixture.payment):dropped-1"] : []
+        #expect(clearing.breaksOfDroppedCaptures.map(\.id) == dropped)
         try copy.take(copy.line(.capture, 300, 20))
         try copy.take(copy.line(.capture, 400, 30))
         #expect(copy.payment.amountCaptured == total && copy.payment.amountRefundable == total)

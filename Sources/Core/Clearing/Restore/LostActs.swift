@@ -101,7 +101,7 @@ extension PaymentClearing {
             let hold = payment.attempts.last?.hold, let last = hold.captures.last,
             hold.options.allowsMulticapture || payment.terms.details.isAdopted
         else { return false }
-        // A row without a name that equals an earlier one, and exceeds the hold, may be a duplicate.
+        // A mapped row that equals an earlier one, and exceeds the hold, may be a duplicate.
         let isEqual = hold.captures.contains { $0.amount == amount && $0.refusalCode == nil }
         if !isNamed, isEqual, !hasRoom(forCapture: amount) { return false }
         let release = payment.effects.last { $0.isRelease }
@@ -271,6 +271,25 @@ extension PaymentClearing {
                 source: refund.trace.link, subject: "\(payment.id)",
                 detail: "a refund of \(refund.amount) \(payment.terms.amount.currency.code) counts "
                     + "as the one from before the restore: ask the shop whether it meant a second",
+                since: context.now)
+        }
+    }
+
+    /// The breaks of waiting captures that have given way on a hold with several. The shop has seen
+    /// them succeed, and may have meant them beside the lost ones.
+    public var breaksOfDroppedCaptures: [ClearingBreak] {
+        guard payment.attempts.last?.hold?.options.allowsMulticapture == true,
+            events.contains(where: { if case .captured = $0 { true } else { false } })
+        else { return [] }
+        return original.effects.compactMap { effect -> ClearingBreak? in
+            guard case .capture(_, let number, let amount) = effect.kind, effect.state == .open,
+                payment.movement(of: payment.effects[effect.number]) == 0
+            else { return nil }
+            return ClearingBreak(
+                id: "\(payment.id):dropped-\(number)", kind: .unproven, source: effect.trace.link,
+                subject: "\(payment.id)",
+                detail: "a capture of \(amount) \(payment.terms.amount.currency.code) gave way to "
+                    + "one from before the restore: ask the shop whether the payer owes more",
                 since: context.now)
         }
     }

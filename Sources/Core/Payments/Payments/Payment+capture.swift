@@ -163,7 +163,7 @@ extension Payment {
     }
 
     mutating func take(_ made: CaptureMade) throws(Misfit) {
-        // From version 26 on, a capture that a restore has lost may follow the end of a host's hold.
+        // From version 26 on, a capture that a restore has lost may follow the end of its hold.
         if case .succeeded(made.attempt) = status, var hold = attempts[made.attempt].hold {
             guard made.isFinal, attempts[made.attempt].arrangement == nil,
                 hold.options.allowsMulticapture || terms.details.isAdopted

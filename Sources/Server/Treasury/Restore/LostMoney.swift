@@ -426,6 +426,7 @@ struct LostMoney {
         facts += clerk.requests(behind: clearing.events, of: payment)
         facts += clerk.fee(of: payment, after: clearing.events, lostFrom: doubt.time())
         facts += clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
+        facts += clearing.breaksOfDroppedCaptures.map { .stored([.break($0)]) }
         for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
             let found = ClearingBreak(

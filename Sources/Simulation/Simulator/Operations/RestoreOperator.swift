@@ -90,7 +90,7 @@ final class RestoreOperator {
         }
         // These only ask for a look at adopted money, which the checks take.
         if [":canceled", ":owner", ":reopened", ":claimed", ":unclaimed"].contains(
-            where: id.hasSuffix)
+            where: id.hasSuffix) || id.contains(":dropped-")
         {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "adoption_confirmed"
