@@ -26,13 +26,46 @@ public enum RestoreCase: String, CaseIterable, Sendable {
     case deviceReplayed = "device_replayed_in_window"
 }
 
+/// A restore at an exact moment, which the workload `retries` plays in place of its shops.
+public enum RestoreStory: String, CaseIterable, Sendable {
+    case lostFollowUps = "lost_follow_ups"
+    case amidPreparation = "amid_preparation"
+    case paidBetweenRestores = "paid_between_restores"
+    case refundSettlesLate = "refund_settles_late"
+    case captureOutlivesKey = "capture_outlives_key"
+    case debitFallsDue = "debit_falls_due"
+
+    fileprivate var links: [ChaosCluster.AcquirerKind] {
+        switch self {
+        case .lostFollowUps: [.iso8583]
+        case .amidPreparation: [.stripe]
+        case .paidBetweenRestores, .refundSettlesLate: [.stripe, .pix]
+        case .captureOutlivesKey: [.adyen]
+        case .debitFallsDue: [.stripe, .sepa]
+        }
+    }
+
+    fileprivate func refusal(in plan: ChaosScenario) -> PlanRefusal? {
+        if plan.cluster.acquirers == links, plan.steps.isEmpty, plan.load.workloads.count == 1 {
+            return nil
+        }
+        let names = links.map(\.rawValue).joined(separator: ", ")
+        return PlanRefusal(
+            "\(rawValue) expects exact answers",
+            remedy: "write cluster.acquirers: [\(names)], and remove steps and other workloads")
+    }
+}
+
 extension WorkloadSpec {
     static let retries = WorkloadSpec(
         about: "two shops and a till repeat their orders; aimed, they lose their cluster",
         options: [
             PlanOption(
                 "with", .words(RestoreCase.allCases.map(\.rawValue)),
-                "the circumstances of the aimed restore")
+                "the circumstances of the aimed restore"),
+            PlanOption(
+                "story", .choice(RestoreStory.allCases.map(\.rawValue)),
+                "a restore at an exact moment, in place of the shops' random requests"),
         ], sizeMax: 10,
         refusal: { workload, plan in
             let (links, cases) = (plan.cluster.links, workload.options.words("with"))
@@ -40,6 +73,9 @@ extension WorkloadSpec {
                 return PlanRefusal(
                     "no link takes every merchant's test cards",
                     remedy: "add iso8583 to cluster.acquirers")
+            }
+            if let story: RestoreStory = workload.options.choice("story") {
+                return story.refusal(in: plan)
             }
             if !cases.isEmpty, !workload.isAimed {
                 return PlanRefusal("with describes an aimed restore", remedy: "write aimed: true")

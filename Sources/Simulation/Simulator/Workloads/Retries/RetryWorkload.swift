@@ -20,6 +20,7 @@ final class RetryWorkload: Workload {
     private let plan: WorkloadPlan
     private let wanted: [RestoreCase]
     private var world: World { run.world }
+    private var story: RestoreStory? { plan.options.choice("story") }
     private var random: SeededRandom
     private let book: OrderBook
     private let shops: [RetryingShop]
@@ -48,7 +49,7 @@ final class RetryWorkload: Workload {
             ? SimulatedDevice(
                 run.gateway, name: "till", seed: random.next(),
                 secretKey: run.merchant(of: plan).secretKey) : nil
-        if plan.isAimed { run.keepBackups() }
+        if plan.isAimed || story != nil { run.keepBackups() }
     }
 
     /// Another workload may also use the merchant after its own, and `growth` uses all.
@@ -87,6 +88,7 @@ final class RetryWorkload: Workload {
     }
 
     func play() throws {
+        if let story { return try RestoreStories(run: run, shop: shops[0], book: book).play(story) }
         if let adyen = run.counterparts.processor(.adyen), plays(.unreportedCharges) {
             return try UnreportedCharges(run: run, client: shops[0].client, adyen: adyen).play()
         }
@@ -100,7 +102,7 @@ final class RetryWorkload: Workload {
     }
 
     func willRestore() {
-        if !plan.isAimed { lostRequests = shops.flatMap(\.lastAnswered) }
+        if !plan.isAimed, story == nil { lostRequests = shops.flatMap(\.lastAnswered) }
     }
 
     func didRestore() {

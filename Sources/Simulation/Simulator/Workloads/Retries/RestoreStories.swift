@@ -1,0 +1,172 @@
+import Chaos
+import Clearing
+import Payments
+import Primitives
+import ProcessorHost
+import Processors
+import WebWire
+
+/// Restores at moments that chance seldom meets. Each story fails unless it reaches its moment,
+/// and `RestoreChecks` judges its orders.
+struct RestoreStories {
+    let run: SimulationRun
+    let shop: RetryingShop
+    let book: OrderBook
+
+    private static let path = "/v1/payment_intents"
+    private static let card = "currency=usd&payment_method=pm_card_visa"
+    private static let hold = card + "&capture_method=manual"
+    private static let pix = "currency=brl&payment_method_types[]=pix&" + MethodShop.method(.pix)
+
+    func play(_ story: RestoreStory) throws {
+        try run.operations.backUp()
+        guard let processor = run.counterparts.processors.last else { return try loseFollowUps() }
+        switch story {
+        case .lostFollowUps: try loseFollowUps()
+        case .amidPreparation: try endArchiveAmidPreparation(at: processor)
+        case .paidBetweenRestores: try payBetweenRestores(at: processor)
+        case .refundSettlesLate: try settleRefundLate(at: processor)
+        case .captureOutlivesKey: try outliveKey()
+        case .debitFallsDue: try letDebitFallDue()
+        }
+    }
+
+    /// The shop repeats a lost sale and a lost hold, but neither the refund nor the capture.
+    /// The order of its first payout is then lost on its way to the bank.
+    private func loseFollowUps() throws {
+        let (sale, hold) = (order(Self.card), order(Self.hold))
+        try restore {
+            try post("/v1/refunds", "amount=100&payment_intent=\(sale())")
+            try post("\(Self.path)/\(hold())/capture")
+        }
+        _ = try (sale(), hold())
+        try BookClosing(run).passDay()
+        try run.desk.wait("the window") { try run.operations.doubts().isEmpty }
+        run.folders.losesNextOrder = true
+        try post("/v1/payouts", "currency=usd&amount=\(book.addPayout())")
+        try run.desk.wait("the payout's order") { !run.folders.losesNextOrder }
+    }
+
+    private func endArchiveAmidPreparation(at stripe: WorldProcessor) throws {
+        let (sale, archiving) = (order(Self.card), Operations.archiving)
+        var id = ""
+        stripe.tell("delay all \((archiving + .seconds(1)).wholeMilliseconds)")
+        let request = run.world.spawn("a slow sale") { id = try sale() }
+        try run.world.run(for: archiving + .milliseconds(500))
+        stripe.tell("reset")
+        try restore(isDark: true) {
+            try run.desk.wait("the charge") { request.isDone && has(.capture, at: stripe) }
+        }
+        try run.world.run(for: .seconds(5))
+        let payment = try GatewaySnapshot.read(run.gateway).payments.first { "\($0.id)" == id }
+        if payment?.attempts.map(\.isPreparing) != [true] {
+            run.world.fail("P1 the prepared \(id) does not wait for Stripe's list")
+        }
+        run.injector.setDark(false)
+    }
+
+    /// The payer pays a lost code in the first copy, and its repetition while no cluster runs.
+    private func payBetweenRestores(at bank: WorldProcessor) throws {
+        let sale = order(Self.pix)
+        try restore { _ = try sale() }
+        _ = try sale()
+        try pay(request: 0, at: bank)
+        try run.desk.wait("the lost charge") {
+            try GatewaySnapshot.read(run.gateway).payments.contains { $0.isAdopted }
+        }
+        try run.operations.backUp()
+        var second = RestoreOrder()
+        second.whileNodesAreDown = { try pay(request: 1, at: bank) }
+        try run.operations.restore(second)
+    }
+
+    /// The bank's clock is a day ahead, so its list dates the lost refund after the opening.
+    private func settleRefundLate(at bank: WorldProcessor) throws {
+        let id = try order(Self.pix)()
+        try pay(request: 0, at: bank)
+        try run.desk.wait("the payment") {
+            try shop.client.get("\(Self.path)/\(id)")["status"]?.text == "succeeded"
+        }
+        try run.operations.backUp()
+        let refund = "amount=100&payment_intent=\(id)"
+        try restore(isDark: true) {
+            run.calendar.lead(days: 1)
+            try post("/v1/refunds", refund, key: "refund")
+            try run.world.run(for: .seconds(2))
+        }
+        try post("/v1/refunds", refund, key: "refund")
+        run.injector.setDark(false)
+        try run.desk.wait("the bank's list") { try !run.operations.doubts().contains("pix") }
+    }
+
+    /// A new leader cannot know that the waiting capture was never sent.
+    private func outliveKey() throws {
+        let id = try order(Self.hold)()
+        try run.operations.backUp()
+        try restore {}
+        try post("\(Self.path)/\(id)/capture")
+        for node in run.gateway.nodes.indices { run.injector.crash(node, .kill) }
+    }
+
+    /// The window needs the statement of each day, also of the one before the debit's booking.
+    private func letDebitFallDue() throws {
+        run.counterparts.ownPayers.append { _ in true }
+        let debit = "currency=eur&payment_method_types[]=sepa_debit&"
+        _ = try order(debit + MethodShop.method(.sepaDebit))()
+        try run.operations.backUp()
+        try restore {}
+        try run.desk.wait("the bank's statements") {
+            try BookClosing(run).passDay()
+            return try !run.operations.doubts().contains("sepa")
+        }
+    }
+
+    // MARK: Steps
+
+    /// Returns the request of a new order, which answers with its payment's id.
+    private func order(_ method: String) -> () throws -> String {
+        let place = book.add(for: shop.merchant)
+        let form = "amount=\(book.orders[place].amount)&confirm=true&\(method)"
+        return {
+            let id = try post(Self.path, form, key: "story-\(place)")
+            book.note(id, of: place, at: run.world.elapsed)
+            return id
+        }
+    }
+
+    /// - Parameter isDark: whether the copy opens without its counterparts' lists.
+    private func restore(isDark: Bool = false, losing acts: @escaping () throws -> Void) throws {
+        var order = RestoreOrder()
+        order.whileArchiveIsDown = acts
+        order.whileNodesAreDown = { if isDark { run.injector.setDark(true) } }
+        try run.operations.restore(order)
+        guard !isDark else { return }
+        try run.desk.wait("the copy") { try run.gateway.nodes.allSatisfy(run.gateway.isReady) }
+    }
+
+    private func has(_ kind: ProcessorLine.Kind, at processor: WorldProcessor) -> Bool {
+        processor.peek()
+        return processor.lines.contains { $0.kind == kind && $0.amount == book.orders.last?.amount }
+    }
+
+    private func pay(request number: Int, at bank: WorldProcessor) throws {
+        var requests: [ProcessorLine] = []
+        try run.desk.wait("the request for a payment") {
+            bank.peek()
+            requests = bank.lines.filter { $0.kind == .request }
+            return requests.count > number
+        }
+        run.counterparts.ownPayers.append { _ in true }
+        let page = PayerPage.url(of: requests[number].reference, at: "")
+        bank.take(WebRequest("POST", page, body: Array("act=pay".utf8)))
+    }
+
+    @discardableResult
+    private func post(_ path: String, _ form: String = "", key: String? = nil) throws -> String {
+        var answer: JSONText?
+        shop.client.send("POST", path, form, key: key) { answer = $0 }
+        try run.desk.wait("an answer") { answer != nil }
+        if let error = answer?["error"]?["message"]?.text { run.world.fail("P1 \(path): \(error)") }
+        return answer?["id"]?.text ?? ""
+    }
+}
