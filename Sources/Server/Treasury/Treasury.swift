@@ -272,7 +272,11 @@ package actor Treasury: AnsweringService, TreasuryRole {
         if await deadlines.isDelayed { return now }
         if await shard.openedAt != nil, await DoubleDesk(treasury: self).hasUnchecked { return now }
         // An adoption in another shard makes no entry here.
-        if await !EarlyNotices(treasury: self).waiting().isEmpty { return now }
+        if sources.contains(where: { LineClaims(treasury: self, source: $0.name).mayAdopt }),
+            await !EarlyNotices(treasury: self).waiting().isEmpty
+        {
+            return now
+        }
         for bank in sources where bank.isBank && shard.host.clusterVersion.supports(.settlement) {
             let today = CivilDay(shard.clock.now(isLive: bank.isLive))
             guard await replica.cursor(of: bank.name).payoutDay == today else { return now }

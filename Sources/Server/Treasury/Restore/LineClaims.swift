@@ -13,6 +13,12 @@ struct LineClaims {
     let source: String
     private var shard: ShardGateway { treasury.shard }
 
+    /// Whether the source's files may still bring lost payments.
+    var mayAdopt: Bool {
+        guard let doubt = shard.window[source] else { return false }
+        return doubt.isOpen || doubt.mayExplain(CivilDay(shard.clock.now(isLive: doubt.isLive)))
+    }
+
     /// For each line the start of its attempt; nil where it is not this shard's.
     func find(_ lines: [ClearingLine]) async -> [Timestamp?] {
         await treasury.prefetch(lines, at: source)
@@ -34,7 +40,7 @@ struct LineClaims {
 
     /// False where one has become this shard's meanwhile, or nothing was committed.
     func disown(_ lines: [ClearingLine]) async -> Bool {
-        guard shard.window[source] != nil else { return true }
+        guard mayAdopt else { return true }
         await treasury.enterLane()
         defer { treasury.leaveLane() }
         var rows: [MoneyRow] = []
