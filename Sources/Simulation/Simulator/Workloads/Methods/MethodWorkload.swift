@@ -227,9 +227,15 @@ final class MethodWorkload: Workload {
         cases += books.payments.filter { $0.isAdopted && $0.conversion != nil }.map { _ in
             "adopted_converted"
         }
-        let converted = books.payments.filter {
-            $0.merchant == merchant && ($0.conversion != nil || !earlierIDs.contains("\($0.id)"))
-        }
-        return found + converted.compactMap(MovingRates.fault)
+        return found
+            + books.payments.filter { $0.merchant == merchant }.compactMap {
+                precedesConversion($0)
+                    ? MovingRates.feeFault(ofEarlier: $0) : MovingRates.fault(of: $0)
+            }
+    }
+
+    /// Whether a payment keeps a currency other than that of its merchant's present fees.
+    func precedesConversion(_ payment: Payment) -> Bool {
+        payment.settlementCurrency != RateTable.euro && earlierIDs.contains("\(payment.id)")
     }
 }

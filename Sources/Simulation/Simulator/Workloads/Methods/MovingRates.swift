@@ -30,18 +30,32 @@ enum MovingRates {
         try await PackStore(node).installPack(id, of: .rates)
     }
 
+    /// For a payment from before its merchant settled in euros. It keeps its currency, and its
+    /// later fees are converted into that.
+    static func feeFault(ofEarlier payment: Payment) -> String? {
+        guard let perCent = minorUnitsPerCent(of: payment) else { return nil }
+        let fees = [MoneyChecks.fees.fixedMinorUnits, MoneyChecks.fees.disputeMinorUnits, 0]
+        let factors = [1] + levels.map { perCent * Double($0) / 10 }
+        let due = fees.flatMap { fee in factors.map { Double(fee) * $0 } }
+        return BalanceTransaction.Source.payment(payment).transactions.first { one in
+            !due.contains { abs($0 - Double(abs(one.entry.fee))) < 0.501 }
+        }.map { "P6 \($0.id) has a fee of \($0.entry.fee), at none of the rates" }
+    }
+
+    private static func minorUnitsPerCent(of payment: Payment) -> Double? {
+        let currency = payment.terms.amount.currency
+        let minorUnits = [1.0, 10, 100, 1000][currency.apiExponent]
+        return InventedRates.table[currency].map { Double($0.millionths) / 1e6 * minorUnits / 100 }
+    }
+
     /// Reckons in floating point, without the ledger's code.
     static func fault(of payment: Payment) -> String? {
-        let (currency, all) = (
-            payment.terms.amount.currency, BalanceTransaction.Source.payment(payment).transactions
-        )
+        let all = BalanceTransaction.Source.payment(payment).transactions
         guard
             all.isEmpty || payment.isPaidToMerchant || payment.settlementCurrency == RateTable.euro
         else { return "P6 \(payment.id) is not settled in euros" }
-        guard payment.conversion != nil, !all.isEmpty, let price = InventedRates.table[currency]
+        guard payment.conversion != nil, !all.isEmpty, let perCent = minorUnitsPerCent(of: payment)
         else { return nil }
-        let minorUnits = [1.0, 10, 100, 1000][currency.apiExponent]
-        let perCent = Double(price.millionths) / 1e6 * minorUnits / 100
         for one in all {
             let cents = Double(one.entry.merchantGross)
             let usual = Double(one.presentedAmount?.minorUnits ?? 0) / perCent
