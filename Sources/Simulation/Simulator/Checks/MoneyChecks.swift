@@ -37,7 +37,7 @@ struct MoneyChecks {
         let holds = HoldChecks(witness)
         for one in books.compared {
             let fault =
-                one.fault ?? holds.fault(of: one) ?? PaymentLedger(one).fault ?? one.unfinished
+                one.fault ?? holds.fault(of: one) ?? PaymentLedger(one, run).fault ?? one.unfinished
             if let fault { found.append("\(fault); \(one.story)") }
         }
         let keyCount = books.snapshot.inFlightKeyCount

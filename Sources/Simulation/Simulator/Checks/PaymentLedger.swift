@@ -4,9 +4,16 @@ import Primitives
 /// Reckons the ledger of a payment from its captures, refunds and disputes.
 struct PaymentLedger {
     private let compared: PaymentComparison
+    /// Whether its merchant has changed to fees in another currency since it began.
+    private let precedesConversion: Bool
     private var payment: Payment { compared.payment }
 
-    init(_ compared: PaymentComparison) { self.compared = compared }
+    init(_ compared: PaymentComparison, _ run: SimulationRun) {
+        self.compared = compared
+        precedesConversion = run.workloads.contains {
+            ($0 as? MethodWorkload)?.precedesConversion(compared.payment) == true
+        }
+    }
 
     var fault: String? { problem.map { "P6 \(payment.id) \($0)" } }
 
@@ -30,7 +37,9 @@ struct PaymentLedger {
         let booked = credit(.merchantPending) + credit(.merchantAvailable) + credit(.fees)
         guard booked == due else { return "has \(booked) in its ledger, and \(due) are due" }
         // Converted fees follow the rates, which their workload knows.
-        guard !payment.isPaidToMerchant, payment.conversion == nil else { return nil }
+        guard !payment.isPaidToMerchant, payment.conversion == nil, !precedesConversion else {
+            return nil
+        }
         var fees = MoneyChecks.fees.disputeMinorUnits * Int64(ours.disputeCount)
         for capture in holds.flatMap(\.captures) {
             if case .refused = capture.state { continue }
