@@ -41,6 +41,11 @@ func program(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target
         name: name, dependencies: dependencies, swiftSettings: strict,
         linkerSettings: [
             .unsafeFlags(["-static-stdlib"]),
+            // To the index in CProcess/conformances.c.
+            .unsafeFlags(
+                ["", "Common", "WithExecutionContext"].flatMap { (form: String) -> [String] in
+                    ["-Xlinker", "--wrap=swift_conformsToProtocol\(form)"]
+                }),
             // Before the C library, whose `malloc` it replaces for the whole process. By its file's
             // name, as the package for developers would bring another unwinder.
             .linkedLibrary(":libtcmalloc_minimal.so.4"),
