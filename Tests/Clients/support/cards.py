@@ -87,6 +87,10 @@ MEMORY_PROBE = "2223003122003222"
 # Passes the Luhn check, lies in Visa's range, and is no published test card.
 REAL_LOOKING = "4111111111111111"
 
+# The simulated Pix account. In its journal the next column is an id that begins with zeros, and the
+# two together can spell a test card.
+PIX_KEY = b"123e4567-e12b-12d1-a456-426655440000"
+
 
 def card(number: str = VISA, **changes: object) -> dict[str, object]:
     """A card as the SDK takes it."""
@@ -131,7 +135,7 @@ def find_card_numbers(folder: Path) -> list[str]:
     for path in sorted(folder.rglob("*")):
         if not path.is_file():
             continue
-        content = without_zeros(path)
+        content = without_zeros(path).replace(PIX_KEY, b"-")
         for last_four, form, text in forms:
             if text in content:
                 place = path.read_bytes().find(text)
