@@ -223,7 +223,7 @@ test-tiers: ## Fail if a test was in neither the last `test` nor the last `test-
 	@python3 Tests/tiers.py "$(abspath $(SUNNY_SCRATCH))/tiers"
 
 # The parts that Tests/run.py calls.
-.PHONY: check build-setup test-setup test-long-setup build-tests test-clients
+.PHONY: check build-setup test-setup test-long-setup build-tests test-clients test-virtual
 build-setup: web $(BUILD_INFO)
 
 test-setup: $(PYTHON) $(FIRST_SHOP) browser build-setup
@@ -236,6 +236,11 @@ build-tests:
 
 test-clients:
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(PYTEST) --numprocesses auto --dist loadfile $(ARGS)
+
+# With a folder of its own, as pytest removes those of other runs.
+test-virtual:
+	cd Tests/Clients && SUNNY_BIN="$(BINARY)" nice -n 19 $(PYTEST) --tier=virtual \
+	  --basetemp="$(abspath $(SUNNY_SCRATCH))/virtual" $(ARGS)
 
 COVERAGE ?= $(SUNNY_SCRATCH)/coverage
 COUNTED := $(abspath $(COVERAGE))

@@ -230,16 +230,21 @@ def build(tier: str, parts: Parts) -> bool:
 
 def run_tests(built: Path, tier: str | None, parts: Parts) -> bool:
     """Without a tier, every test runs."""
-    tests, options = SwiftTests(built, tier=tier), ""
+    tests, binary = SwiftTests(built, tier=tier), f"BINARY={built / 'sunny'}"
+    options, virtual = "", {}
     if tier:
         records = records_of(built, tier)
         records.mkdir(parents=True)
-        options = f"--tier={tier} --records={shlex.quote(str(records))}"
+        recorded = f"--records={shlex.quote(str(records))}"
+        options = f"--tier={tier} {recorded}"
+    if tier == "long":
+        virtual = {"client tests in virtual time": make("test-virtual", binary, f"ARGS={recorded}")}
     passed = parts.run({"Swift tests in real time": lambda: tests.run(real_time=True)})
     passed &= parts.run(
         {
-            "client tests": make("test-clients", f"BINARY={built / 'sunny'}", f"ARGS={options}"),
+            "client tests": make("test-clients", binary, f"ARGS={options}"),
             "Swift tests in virtual time": lambda: tests.run(real_time=False),
+            **virtual,
         }
     )
     if tier:

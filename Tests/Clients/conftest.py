@@ -40,9 +40,9 @@ MEMORY_BYTES_MIN = 10 << 30
 # The long files begin first, so that none of them runs alone in the end. Those that compute stand
 # between those that wait.
 LONGEST = [
-    *("shops", "membership", "chaos", "package", "restore", "console_pages", "operator_console"),
-    *("alerts", "rolling_upgrade", "vault_cluster", "openapi", "link_credentials", "checkout_page"),
-    "chaos_deployed",
+    *("shops", "membership", "package", "restore", "console_pages", "operator_console"),
+    *("rolling_upgrade", "vault_cluster", "openapi", "link_credentials", "checkout_page"),
+    *("chaos_deployed", "cut_over", "restore_window", "web_links", "webhooks"),
     *("chaos_processes", "signer", "routing", "shop", "bench", "cluster", "lake", "backups"),
     *("processor_books", "stripe_js", "crashes", "releases", "privacy", "console", "settlement"),
     *("processor_faults", "operators", "growth", "hsms", "evidence", "reports", "till", "canary"),
@@ -70,7 +70,7 @@ def has_memory_folder() -> bool:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--tier", choices=["first", "long"], help="of make test, or make test-long")
+    parser.addoption("--tier", choices=["first", "long", "virtual"], help="see support/tiers.py")
     parser.addoption("--records", type=Path, help="a folder for the names of the tests")
 
 

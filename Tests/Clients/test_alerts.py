@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from support.chaos import SCENARIOS
+from support.chaos import SCENARIOS, VIRTUAL_SECONDS_MAX
 from support.demo import run
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.virtual]
 
 RULES = Path(__file__).parents[2] / "Packaging/monitoring/alerts.yaml"
 
@@ -116,7 +116,8 @@ def scraped(scenario, folder):
     (folder / "run.yaml").write_text(
         yaml.safe_dump(scenario | {"hypothesis": [], "recovery": "10min"})
     )
-    done = run("chaos", "run", folder / "run.yaml", "--metrics", folder / "metrics", timeout=600)
+    files = [folder / "run.yaml", "--metrics", folder / "metrics"]
+    done = run("chaos", "run", *files, timeout=VIRTUAL_SECONDS_MAX)
     assert done.returncode == 0, done.stdout + done.stderr
     rules, series = RULES.read_text(), defaultdict(dict)
     for line in (folder / "metrics").read_text().splitlines()[:-1]:

@@ -10,6 +10,7 @@ from support.demo import run
 
 
 @pytest.mark.long
+@pytest.mark.virtual
 def test_every_scenario_passes_in_virtual_time() -> None:
     verdicts = play("--all")
     assert {verdict["scenario"]: broken(verdict) for verdict in verdicts if broken(verdict)} == {}
@@ -46,6 +47,7 @@ def test_an_abort_condition_removes_every_fault(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.virtual
 def test_the_verdict_names_each_sale_that_was_not_charged(tmp_path: Path) -> None:
     path = tmp_path / "mine.yaml"
     # The fault outlasts all five attempts of the first sales.

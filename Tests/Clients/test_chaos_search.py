@@ -8,13 +8,14 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from support.chaos import SCENARIOS, broken, play
+from support.chaos import SCENARIOS, VIRTUAL_SECONDS_MAX, broken, play
 from support.demo import binary, run
 
 SMALL = "about: a\nexpect: b\ncluster: {nodes: [eu], shards: 1}\n"
 
 
 @pytest.mark.long
+@pytest.mark.virtual
 def test_every_regression_passes() -> None:
     verdicts = play(*sorted(SCENARIOS.glob("regressions/*.yaml")))
     assert {one["scenario"]: broken(one) + one["idle_workloads"] for one in verdicts} == {
@@ -23,10 +24,10 @@ def test_every_regression_passes() -> None:
 
 
 @pytest.mark.long
+@pytest.mark.virtual
 def test_mixed_seeds_keep_every_promise(tmp_path: Path) -> None:
-    done = run(
-        "chaos", "search", "--seeds", "1..12", "--into", tmp_path, "-o", "json", timeout=1200
-    )
+    options = ["--seeds", "1..12", "--into", tmp_path, "-o", "json"]
+    done = run("chaos", "search", *options, timeout=VIRTUAL_SECONDS_MAX)
     report = json.loads(done.stdout)
     assert (report["seeds"], report["failures"]) == (12, [])
     assert len(report["faults"]) > 15

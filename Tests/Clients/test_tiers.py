@@ -24,6 +24,9 @@ import pytest
 def test_new(): pass
 @pytest.mark.long
 def test_slow(): pass
+@pytest.mark.long
+@pytest.mark.virtual
+def test_seeds(): pass
 """,
     "test_whole.py": """
 import sys
@@ -36,14 +39,14 @@ PATHS = ["Tests/Clients/test_mixed.py", "Tests/Clients/test_whole.py"]
 
 
 def run_tier(project: Path, tier: str) -> list[str]:
-    records = project / "records" / tier
-    records.mkdir(parents=True)
+    records = project / "records" / ("long" if tier == "virtual" else tier)
+    records.mkdir(parents=True, exist_ok=True)
     options = [f"--tier={tier}", f"--records={records}", "--disable-plugin-autoload"]
     variables = os.environ | {"PYTHONPATH": str(HERE)}
     subprocess.run(
         [sys.executable, "-m", "pytest", *options], cwd=project, env=variables, check=True
     )
-    return (records / "clients.ran").read_text().replace("Tests/Clients/", "").split()
+    return (records / f"clients-{tier}.ran").read_text().replace("Tests/Clients/", "").split()
 
 
 def test_a_test_is_in_the_first_tier_unless_it_is_marked_and_none_is_lost(tmp_path: Path) -> None:
@@ -52,8 +55,12 @@ def test_a_test_is_in_the_first_tier_unless_it_is_marked_and_none_is_lost(tmp_pa
     records = tmp_path / "records"
 
     assert run_tier(tmp_path, "first") == ["test_mixed.py::test_new"]
-    assert in_neither(records, PATHS) == [f"{PATHS[0]}::test_slow", PATHS[1]]
+    seeds = f"{PATHS[0]}::test_seeds"
+    assert in_neither(records, PATHS) == [seeds, f"{PATHS[0]}::test_slow", PATHS[1]]
 
     assert run_tier(tmp_path, "long") == ["test_mixed.py::test_slow", "test_whole.py::test_slow"]
+    assert in_neither(records, PATHS) == [seeds]
+
+    assert run_tier(tmp_path, "virtual") == ["test_mixed.py::test_seeds"]
     assert in_neither(records, PATHS) == []
     assert in_neither(records, ["Tests/Other/test_stray.py"]) == ["Tests/Other/test_stray.py"]

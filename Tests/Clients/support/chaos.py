@@ -7,9 +7,11 @@ from typing import Any
 from support.demo import run
 
 SCENARIOS = Path(__file__).parents[3] / "Chaos"
+# Tests in virtual time run at the lowest priority, and may wait for all others to end.
+VIRTUAL_SECONDS_MAX = 3600
 
 
-def play(*arguments: object, timeout: float = 1200) -> list[dict[str, Any]]:
+def play(*arguments: object, timeout: float = VIRTUAL_SECONDS_MAX) -> list[dict[str, Any]]:
     done = run(
         "chaos", "run", *arguments, "--scenarios", SCENARIOS, "--output", "json", timeout=timeout
     )

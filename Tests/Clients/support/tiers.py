@@ -9,8 +9,17 @@ import pytest
 LONG_FILE = re.compile(r"^pytestmark = .*pytest\.mark\.long\b", re.MULTILINE)
 
 
+def tier_of(item: pytest.Item) -> str:
+    if not item.get_closest_marker("long"):
+        return "first"
+    return "virtual" if item.get_closest_marker("virtual") else "long"
+
+
 class Tier:
-    """`first` has every test that is not marked `long`. Without a name, both tiers run."""
+    """`make test` runs `first`, and `make test-long` runs `long` beside `virtual`.
+
+    Without a name, every test runs.
+    """
 
     def __init__(self, config: pytest.Config) -> None:
         self.name: str | None = config.getoption("tier")
@@ -19,8 +28,12 @@ class Tier:
         self.ran: set[str] = set()
 
     def pytest_ignore_collect(self, collection_path: Path) -> bool | None:
-        if self.name == "first" and collection_path.match("test_*.py"):
+        if not collection_path.match("test_*.py"):
+            return None
+        if self.name == "first":
             return bool(LONG_FILE.search(collection_path.read_text())) or None
+        if self.name == "virtual":
+            return "pytest.mark.virtual" not in collection_path.read_text() or None
         return None
 
     @pytest.hookimpl(tryfirst=True)
@@ -29,8 +42,7 @@ class Tier:
         if self.worker in (None, "gw0"):
             self.record("listed", {item.nodeid for item in items})
         if self.name:
-            wants_long = self.name == "long"
-            items[:] = [it for it in items if bool(it.get_closest_marker("long")) == wants_long]
+            items[:] = [it for it in items if tier_of(it) == self.name]
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         self.ran.add(report.nodeid)
@@ -42,4 +54,4 @@ class Tier:
     def record(self, kind: str, tests: set[str]) -> None:
         if self.records:
             lines = "".join(f"Tests/Clients/{test}\n" for test in sorted(tests))
-            (self.records / f"clients.{kind}").write_text(lines)
+            (self.records / f"clients-{self.name}.{kind}").write_text(lines)
