@@ -93,13 +93,11 @@ struct EarlyNotices {
         }
         let answer = await ask(.offer(line, isTrial: false), of: place, about: given.source)
         guard case .done? = answer else { return answer != nil }
-        return await treasury.inLane { treasury in
-            guard var found = await treasury.replica.clearingBreak(given.id), found == given else {
-                return true
-            }
-            found.explain(Self.taken)
-            return await treasury.store([.break(found)])
-        }
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        guard var found = await replica.clearingBreak(given.id), found == given else { return true }
+        found.explain(Self.taken)
+        return await treasury.store([.break(found)])
     }
 
     /// Whether an operator has put the case's money elsewhere. This line would move it again.
