@@ -35,6 +35,10 @@ extension ClusterNode {
         connections?.onLoop { $0.isConnected(member) } ?? false
     }
 
+    func connection(to member: MemberID) -> PeerConnection? {
+        connections?.onLoop { $0.connection(to: member) }
+    }
+
     func scheduleLook() {
         loop.schedule(after: PeerWatch.lookInterval) { [self] in
             onLoop { node in
@@ -49,6 +53,8 @@ extension ClusterNode {
         let now = loop.now
         let connected = connections?.onLoop { $0.connected } ?? []
         for peer in connected {
+            // A large frame may take seconds to arrive.
+            if connection(to: peer)?.onLoop({ $0.takeProgress() }) == true { watch.hear(peer) }
             let isExpected = asks.count(askedOf: peer) > 0 || partners.contains(peer)
             switch watch.look(at: peer, isExpected: isExpected, now: now) {
             case .probe?: report(to: peer)

@@ -463,7 +463,8 @@ extension ClusterNode: PeerReceiver {
             return
         }
         if case .reply(_, let round, _, _) = message.body {
-            pace.meter.answered(round: round, by: member, at: loop.now)
+            let bulkAt = connection(to: member)?.onLoop { $0.bulkAt }
+            pace.meter.answered(round: round, by: member, at: loop.now, bulkAt: bulkAt)
         }
         let reception = liveness?.onMessage(message, now: loop.now, &livenessDirectives)
         // Two nodes of a large cluster do not learn at one moment that they are partners.

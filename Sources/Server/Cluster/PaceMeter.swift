@@ -39,6 +39,8 @@ package struct PaceMeter: Sendable {
     private static let roundTripCount = 8
     /// A little less than TCP's shortest retransmission timeout, 200 ms.
     private static let retransmission = Duration.milliseconds(170)
+    /// The time in which a large frame leaves for another continent.
+    private static let bulkTime = Duration.seconds(3)
     /// More writes in a row than one checkpoint delays.
     private static let writeCount = 4
     /// A sale's writes then take most of a second.
@@ -63,7 +65,10 @@ package struct PaceMeter: Sendable {
         if lines[peer]?.timed == nil { lines[peer, default: Line()].timed = (round, now) }
     }
 
-    package mutating func answered(round: UInt64, by peer: MemberID, at now: MonotonicInstant) {
+    /// - Parameter bulkAt: the last time that the connection carried a large frame.
+    package mutating func answered(
+        round: UInt64, by peer: MemberID, at now: MonotonicInstant, bulkAt: MonotonicInstant? = nil
+    ) {
         guard let timed = lines[peer]?.timed, round >= timed.round,
             var line = lines.removeValue(forKey: peer)
         else { return }
@@ -71,6 +76,11 @@ package struct PaceMeter: Sendable {
         line.timed = nil
         // A peer skips heartbeats while it stores a promise.
         guard round == timed.round else { return }
+        if let bulkAt, timed.sentAt - bulkAt < Self.bulkTime {
+            // The heartbeat has queued behind it. Old samples age all the same.
+            line.jitters = Array(line.jitters.dropFirst())
+            return
+        }
         let roundTrip = now - timed.sentAt
         if let last = line.roundTrip {
             let change = max(roundTrip, last) - min(roundTrip, last)

@@ -22,7 +22,12 @@ actor PeerConnection: LoopActor, ByteStreamHandler, EdgeLine {
     private var hasEnded = false
     /// The small frames of this turn, which are encrypted together.
     private var gathered: [UInt8] = []
+    private var hasProgressed = false
+    /// The last time that a large frame was sent or arriving.
+    private(set) var bulkAt: MonotonicInstant?
 
+    /// TCP may need several round trips for a frame of this size.
+    private static let bulkByteCount = 64 << 10
     /// A record of TLS.
     private static let gatheredByteCountMax = 16 << 10
 
@@ -68,6 +73,7 @@ actor PeerConnection: LoopActor, ByteStreamHandler, EdgeLine {
             guard !connection.hasEnded, connection.verified != nil,
                 connection.stream.unsentByteCount + frame.count <= Self.unsentByteCountMax
             else { return false }
+            if frame.count >= Self.bulkByteCount { connection.bulkAt = loop.now }
             return connection.gather(frame)
         }
     }
@@ -200,8 +206,16 @@ actor PeerConnection: LoopActor, ByteStreamHandler, EdgeLine {
         }
     }
 
+    /// Whether any part of a frame has arrived since the last call.
+    func takeProgress() -> Bool {
+        defer { hasProgressed = false }
+        return hasProgressed
+    }
+
     private func takeFrames(_ bytes: [UInt8]) {
         decoder.feed(bytes)
+        hasProgressed = true
+        if decoder.pendingByteCount >= Self.bulkByteCount { bulkAt = loop.now }
         do {
             while !hasEnded, let frame = try decoder.next() {
                 let message = try PeerMessage(frame)

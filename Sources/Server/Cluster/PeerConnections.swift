@@ -301,7 +301,7 @@ public actor PeerConnections: LoopActor {
 
     func flush(to member: MemberID) { connection(to: member)?.flush() }
 
-    private func connection(to member: MemberID) -> PeerConnection? {
+    func connection(to member: MemberID) -> PeerConnection? {
         if let connection = accepted[member] { return connection }
         guard case .up(let connection)? = dials[member] else { return nil }
         return connection

@@ -3,7 +3,7 @@ package import Primitives
 // Finds silent connections long before they are closed.
 //
 //   heard ── 2 looks without a frame ──▶ probed ── 2 more ──▶ silent ── 2 more ──▶ an outage
-//     ▲────────────────────────── any frame ─────────────────────┘
+//     ▲────────────────────────── any bytes ─────────────────────┘
 //
 // Silence is counted in looks, not in time: a node whose own loop stalls blames no peer.
 
