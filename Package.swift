@@ -34,18 +34,24 @@ func room(
     .target(name: name, dependencies: dependencies, exclude: files, swiftSettings: settings)
 }
 
+/// The linker's flags for CProcess/conformances.c. Linux has no stable ABI for the runtime's
+/// records, so the index is only used with the runtime whose answers it was compared with.
+func conformanceIndex() -> [String] {
+    #if compiler(>=6.3.1) && compiler(<6.3.2) && arch(x86_64)
+    let forms = ["", "Common", "WithExecutionContext"]
+    #else
+    let forms: [String] = []
+    #endif
+    return forms.flatMap { ["-Xlinker", "--wrap=swift_conformsToProtocol\($0)"] }
+}
+
 /// A program that runs where no Swift is installed. Tests share all objects with it, and have the
 /// runtime as a library.
 func program(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .executableTarget(
         name: name, dependencies: dependencies, swiftSettings: strict,
         linkerSettings: [
-            .unsafeFlags(["-static-stdlib"]),
-            // To the index in CProcess/conformances.c.
-            .unsafeFlags(
-                ["", "Common", "WithExecutionContext"].flatMap { (form: String) -> [String] in
-                    ["-Xlinker", "--wrap=swift_conformsToProtocol\(form)"]
-                }),
+            .unsafeFlags(["-static-stdlib"] + conformanceIndex()),
             // Before the C library, whose `malloc` it replaces for the whole process. By its file's
             // name, as the package for developers would bring another unwinder.
             .linkedLibrary(":libtcmalloc_minimal.so.4"),
