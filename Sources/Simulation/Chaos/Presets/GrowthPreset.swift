@@ -49,9 +49,9 @@ extension ChaosScenario {
         let kind = ReleaseCase.allCases[Int(seed % UInt64(ReleaseCase.allCases.count))]
         var cluster = ChaosCluster(nodeCount: 6, regionCount: dice.pick([1, 3]))
         cluster.founderCount = 3
-        var load = ChaosLoad([
-            WorkloadPlan(.releases, options: ["aimed": "true", "case": kind.rawValue])
-        ])
+        var options: PlanOptions = ["aimed": "true", "case": kind.rawValue]
+        if kind == .declines, seed.isMultiple(of: 2) { options["issuers"] = "true" }
+        var load = ChaosLoad([WorkloadPlan(.releases, options: options)])
         load.merchantCount = 6
         return ChaosScenario(name: "releases", seed: seed, cluster: cluster, load: load)
     }

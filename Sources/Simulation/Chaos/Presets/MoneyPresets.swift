@@ -33,9 +33,12 @@ extension ChaosScenario {
         }
         links.insert(LinkPlan(.iso8583), at: dice.draw(1...2))
         // Only some seeds lose notices, so that in the others every notice has to count.
+        let losesNotices = dice.oneIn(4)
+        // Adyen tells its results only by notices, so a dropped one shows there.
+        let strands = links[0].kind == .adyen && !losesNotices && dice.oneIn(2)
         let options: PlanOptions = [
-            "aimed": "true", "loses_notices": flag(dice.oneIn(4)), "rule": flag(seed % 5 == 0),
-            "strand": flag(seed % 7 == 0), "law": flag(seed % 23 == 0),
+            "aimed": "true", "loses_notices": flag(losesNotices), "rule": flag(seed % 5 == 0),
+            "strand": flag(strands || seed % 7 == 0), "law": flag(seed % 23 == 0),
         ]
         var plan = ChaosScenario(
             name: "processors", seed: seed, cluster: threeNodes(links, shards: 1, &dice),

@@ -18,7 +18,8 @@ extension WorkloadSpec {
         options: [
             PlanOption(
                 "case", .choice(ReleaseCase.allCases.map(\.rawValue)),
-                "its course; by default finish", drawn: ["rollback"])
+                "its course; by default finish", drawn: ["rollback"]),
+            PlanOption("issuers", .flag, "with declines: issuers decline, and no request fails"),
         ], sizeMax: 1, weight: 2,
         refusal: { workload, plan in
             guard plan.cluster.founderCount == 3, plan.cluster.places.count == 6 else {

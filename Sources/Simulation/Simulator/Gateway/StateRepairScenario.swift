@@ -49,6 +49,13 @@ public enum StateRepairScenario {
                 StateFaultScenario.books(in: $0, gateway.groups) != nil
             } == true
         }
+        // The first peer that it asks then has stored less than the node itself.
+        let lagging = world.seed.isMultiple(of: 2) ? gateway.nodes.first { $0 !== node } : nil
+        if let lagging {
+            lagging.crash(.kill)
+            try world.run(for: .seconds(5))
+            lagging.restart()
+        }
         node.crash(.kill)
         let state = try SimulatedState(onMachineOf: node.process)
         defer { state.close() }

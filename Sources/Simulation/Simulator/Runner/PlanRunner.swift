@@ -126,7 +126,7 @@ struct PlanRunner {
         (books, found, counts) = try BookClosing(run).close()
         world.note("phase: check")
         for payment in books.payments { gateway.revisions?.note(payment) }
-        found += try run.events.violations(in: books)
+        found += try run.operations.violations(in: books) + run.events.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         world.note("phase: end")

@@ -41,7 +41,7 @@ final class FallbackWorkload: Workload {
         guard plan.options.flag("strand") else { return }
         balancer.willAsk = { [unowned self, earlier = balancer.willAsk] in
             earlier?($0)
-            if isPlaying, random.chance(1, in: 12) { strand($0) }
+            if isPlaying, random.chance(1, in: 6) { strand($0) }
         }
     }
 

@@ -200,8 +200,10 @@ final class GrowthFaults {
     func aimAtHalf() {
         aim("half_dead") { [unowned self] in
             let before = gateway.topology.dead
-            setDead(
-                Set(gateway.nodes.indices.shuffled(using: &random).prefix(gateway.nodes.count / 2)))
+            var places = gateway.nodes.indices.shuffled(using: &random)
+            // Only a meta group that keeps its majority can judge them.
+            if random.chance(3, in: 4) { places.sort { metaRank(of: $0) < metaRank(of: $1) } }
+            setDead(Set(places.prefix(gateway.nodes.count / 2)))
             after((run.scenario.cluster.replaceAfter ?? .zero) + draw(2000...5000)) {
                 [unowned self] in
                 if !gateway.topology.dead.allSatisfy(before.contains) {
@@ -210,6 +212,13 @@ final class GrowthFaults {
                 setDead([])
             }
         }
+    }
+
+    /// 2 for the leader of the meta group, 1 for its followers, and 0 for the other nodes.
+    private func metaRank(of place: Int) -> Int {
+        let (node, topology) = (gateway.nodes[place], gateway.topology)
+        if node.servingTerm(of: ClusterNode.metaGroup) != nil { return 2 }
+        return topology.meta.replicas.count { topology[$0]?.name == node.process.name }
     }
 
     /// Whether every group has its replicas, all on nodes that run and know it.

@@ -22,6 +22,8 @@ final class GrowthMerchants {
     private var visitCount = 0
     private var replayCount = 0
     private var isClosed = false
+    /// Issuers decline all new customers of its merchants.
+    var declinedShard: GroupID?
 
     /// So that one page lists a merchant's payments, also where a split never ends.
     private static let visitCountMax = 90
@@ -105,6 +107,9 @@ final class GrowthMerchants {
         client.forgetsHolds = kind == .shop
         client.haste = isClosed ? 50 : [1, 5, 50].randomElement(using: &random)!
         (client.mix.declines, client.mix.refunds, client.mix.replays) = (15, 25, 0)
+        if run.gateway.slots.group(of: merchant.id.stem.slot) == declinedShard {
+            client.mix.declines = 100
+        }
         client.start()
     }
 

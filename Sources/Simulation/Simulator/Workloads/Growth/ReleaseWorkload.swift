@@ -37,7 +37,9 @@ final class ReleaseWorkload: Workload {
         (gateway.balancedNodes, run.joins) = ([0, 1, 2], 0...0)
         for node in green { node.holdStart() }
         let name = gateway.dialect.isStandard ? "iso1987-bcd" : Dialect.standard.name
-        guard kind == .declines, let dialect = Dialect.shipped(name) else { return }
+        guard kind == .declines, !issuersDecline, let dialect = Dialect.shipped(name) else {
+            return
+        }
         for node in green {
             node.adjust = { [unowned self, earlier = node.adjust] in
                 earlier(&$0)
@@ -50,6 +52,8 @@ final class ReleaseWorkload: Workload {
 
     /// Otherwise faults, or other workloads' declines, may rightly decide about the canary.
     private var isUndisturbed: Bool { run.scenario.steps.isEmpty && run.isAlone(plan) }
+
+    private var issuersDecline: Bool { kind == .declines && plan.options.flag("issuers") }
 
     func open() throws {
         try merchants.open()
@@ -92,6 +96,8 @@ final class ReleaseWorkload: Workload {
         }
         if kind == .silent { for node in green { node.crash(.powerLoss) } }
         if kind == .latency { setGreenDistance(microseconds: 150_000) }
+        if issuersDecline { merchants.declinedShard = shard }
+        defer { merchants.declinedShard = nil }
         // The judge may change, too.
         if kind == .declines, random.chance(1, in: 2) {
             blue.firstIndex { $0.servingTerm(of: ClusterNode.metaGroup) != nil }.map(crash)
@@ -102,10 +108,11 @@ final class ReleaseWorkload: Workload {
         // Payments wait for the election that follows a silent leader, which may show first.
         var reasons: [String?] = kind == .silent ? ["silent", "latency"] : [kind.rawValue]
         // A payment that reaches no issuer counts under both verdicts.
-        if kind == .declines { reasons.append("errors") }
+        if kind == .declines, !issuersDecline { reasons.append("errors") }
         try require(reasons.contains(verdict?.name), "the canary went back for another reason")
         guard kind == .silent else { return }
-        try world.run(for: .seconds(50))
+        // A reading of a peer's clock counts for a minute.
+        try world.run(for: .seconds(65))
         let clocks = blue.map { $0.peek { $0.clockState } }
         try require(clocks.allSatisfy { $0 == .right }, "blue has no agreed time without green")
     }

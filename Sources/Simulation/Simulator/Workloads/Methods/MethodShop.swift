@@ -2,6 +2,7 @@ import Chaos
 import Links
 import Payments
 import Primitives
+import ProcessorHost
 
 /// A shop that asks for money by regional methods, and cancels, retries and refunds by chance.
 final class MethodShop {
@@ -66,11 +67,21 @@ final class MethodShop {
             switch payment["status"]?.text {
             case "succeeded":
                 let part = client.random.chance(1, in: 4) ? "" : "&amount=\(order.amount / 5)"
+                if plan.isAimed, order.kind == .mobileMoney { loseAnswerOfRefund() }
                 client.send("POST", "/v1/refunds", "payment_intent=\(id)" + part)
             case "requires_payment_method" where client.random.chance(1, in: 2):
                 client.send("POST", "/v1/payment_intents/\(id)/confirm", Self.method(order.kind))
             default: break
             }
+        }
+    }
+
+    /// Paystack's refunds have no idempotency key, and chance seldom meets their one call.
+    private func loseAnswerOfRefund() {
+        for processor in processors where processor.kind == .paystack {
+            guard client.random.chance(1, in: 2) else { continue }
+            processor.tell("notices late all 4500 count 1")
+            processor.tell("disconnect after advice count 1")
         }
     }
 

@@ -46,12 +46,15 @@ struct CardKeeper {
             let customer = book[PayerCard(saved)]?.customer ?? ""
             client.send("POST", "/v1/payment_methods/\(id)/attach", "customer=\(customer)") {
                 shop.learn($0)
+                // Chance seldom picks it among the saved cards.
+                if shop.chance(1, in: 3) { detach(id) }
             }
         }
     }
 
-    func detach() {
-        guard let method = client.pick(shop.methods) else { return }
+    /// - Parameter id: nil for any card.
+    func detach(_ id: String? = nil) {
+        guard let method = client.pick(shop.methods.filter { $0.id == id ?? $0.id }) else { return }
         book.detached.insert(method.card)
         // Chance seldom meets the one call of a removal.
         if shop.chance(1, in: 3) { for one in processors { one.tell("503 all count 1") } }
