@@ -31,6 +31,8 @@ private enum PlayedWorld: String, CaseIterable {
     case restarted
     /// Three nodes, and an acquirer that does not answer.
     case silent
+    /// One node, and an acquirer that refuses captures and refunds for a while.
+    case refusing
     /// Three nodes, one of which has a clock that is days ahead.
     case clock
     /// Three nodes, two of which end at the same moment.
@@ -115,6 +117,10 @@ private enum PlayedWorld: String, CaseIterable {
                 return try RestartedScenario.run(seed: seed).violations.first
             case .silent:
                 return try SilentAcquirerScenario.run(seed: seed).violations.first
+            case .refusing:
+                let script = try GatewayScript("faults-end 20000\n500 host refuse advice 96")
+                let options = GatewayScenario.Options().playing(script)
+                return try GatewayScenario.run(seed: seed, options: options).violations.first
             case .clock:
                 return try ClockScenario.run(seed: seed).violations.first
             case .stopped:

@@ -97,8 +97,15 @@ private struct MixedPlan {
             (.upgrade, 10), (.split, 5), (.backup, 8), (.keyRotation, 4), (.restore, 5),
             (.dayEnd, hasRenewals ? 1 : 4), (.dayEnd, 8), (.restore, 20),
         ]
+        var order = PlanDice(seed: plan.seed, "order")
         for (fault, count) in odds where dice.oneIn(count) {
             var step = step(fault)
+            // Most restores have to bring back the results of other operations, which take seconds.
+            if fault == .restore, !plan.has(.restore), !order.oneIn(3),
+                let last = plan.steps.compactMap(\.time).max()
+            {
+                step.start = .at(max(step.time ?? .zero, last + .seconds(2)))
+            }
             // Months of daily renewals would cost as much as dozens of other seeds.
             if fault == .dayEnd, hasRenewals {
                 step.amount = .time(.seconds(86_400 * dice.draw(1...3)))
