@@ -29,21 +29,26 @@ struct ReplicaChecks {
         // Those that are equal stay so, as nothing is under way.
         var groups = gateway.groups
         while true {
-            let found = try groups.map { ($0, try violations(of: $0)) }.filter { !$1.isEmpty }
-            if found.isEmpty || world.elapsed >= end { return found.flatMap { $1 } }
-            groups = found.map { $0.0 }
+            groups = try groups.filter(differs)
+            if groups.isEmpty || world.elapsed >= end { return try groups.map(violation) }
             try world.run(for: .milliseconds(500))
         }
     }
 
-    private func violations(of group: GroupID) throws -> [String] {
+    private func differs(_ group: GroupID) throws -> Bool {
+        let nodes = gateway.placements()[group] ?? []
+        // Rows are costly to read, so they wait until no replica lags.
+        let indexes = try nodes.map { try $0.openStore.appliedState(of: group)?.index ?? 0 }
+        return try Set(indexes).count > 1 || Set(nodes.map { try Self.read(group, $0) }).count > 1
+    }
+
+    private func violation(of group: GroupID) throws -> String {
         let nodes = gateway.placements()[group] ?? []
         let replicas = try nodes.map { try Self.read(group, $0) }
-        guard Set(replicas).count > 1 else { return [] }
         let list = replicas.map { "\($0.index): \($0.rowCount) rows, \($0.checksum)" }
         let rows = try nodes.map { try $0.clearRows(of: group, in: $0.openStore) }
         let names = rows.dropFirst().flatMap { Self.differences(rows[0], $0) }
-        return ["P5 the replicas of \(group) differ: \(list), in \(names)"]
+        return "P5 the replicas of \(group) differ: \(list), in \(names)"
     }
 
     /// The kinds and ids of the first rows that only one side has in this form.
