@@ -70,6 +70,7 @@ struct ServiceList: ServiceSource {
             CardFileService(shard, vault: cards),
             Treasury(shard, exchange: exchange),
             AsideBreaks(shard),
+            EarlyLineService(shard),
             webhooks.map { DeliveryService(shard, parts: $0) },
         ]
         return further(shard) + list.compactMap { $0 }

@@ -82,11 +82,9 @@ struct LineLocator: Sendable {
     private func disown(_ lines: [ClearingLine], at places: [Int]) async -> Bool {
         guard isBinding, first.host.clusterVersion.supports(.adoptionFacts) else { return true }
         for portion in lines.chunks(of: Self.askedCountMax) {
-            let ask = ClearingAsk.inbox(source: source, .early(.disown(Array(portion))))
             for place in places {
-                let answer = await view.ask(
-                    ask, of: place, deadline: first.loop.now + Self.patience)
-                guard case .break(.done)? = answer else { return false }
+                let answer = await view.ask(.disown(Array(portion)), about: source, of: place)
+                guard case .done? = answer else { return false }
             }
         }
         return true

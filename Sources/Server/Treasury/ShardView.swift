@@ -41,6 +41,14 @@ struct ShardView: Sendable {
         return answer == .otherSlots ? nil : answer
     }
 
+    /// Nil without an answer, also where the view is outdated.
+    func ask(_ ask: EarlyAsk, about source: String, of place: Int) async -> BreakAnswer? {
+        guard has(place), let slots = map.range(of: shards[place].group) else { return nil }
+        return await shards[place].ask(
+            EarlyRequest(source: source, slots: slots, ask: ask),
+            deadline: shards[place].loop.now + Self.patience)
+    }
+
     /// False where a reference may name a child that this view lacks: its parent would know.
     func isSureOfLacking(_ place: Int) async -> Bool {
         guard place < map.count + Self.lagMax, shards[0].host.clusterVersion.supports(.splits)

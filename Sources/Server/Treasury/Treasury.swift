@@ -187,8 +187,6 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 }
                 return await treasury.resend(payment, attempt: attempt, note: note)
             }.map { .resent($0) }
-        case .inbox(let name, .early(let ask)):
-            return await EarlyNotices(treasury: self).answer(ask, about: name).map { .break($0) }
         case .inbox(let name, let ask):
             guard let source = sources.first(where: { $0.name == name }) else { return nil }
             return await Inbox(treasury: self, source: source).answer(ask).map { .inbox($0) }

@@ -54,8 +54,6 @@ struct Inbox {
                 let counter = await RowCounter(marks, file: label, of: source, treasury)
                 return await store(counter.subtracting(marks)) ? .done : nil
             }
-        // `EarlyNotices` answers it.
-        case .early: return nil
         case .rows(let count):
             var rows = await replica.inboxRows(InboxRow.list(of: source.name), count: count)
             for case .transfer(let one) in await replica.inboxRows(

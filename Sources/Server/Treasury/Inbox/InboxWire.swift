@@ -19,8 +19,6 @@ package enum InboxAsk: Hashable, Sendable {
     case repeats(label: String, [RowMark])
     /// From version 20 on: asks which of these sales' payments may have equal fees on their day.
     case equalFees([AcquirerLine])
-    /// For files of any format, and answered like an ask about a break.
-    indirect case early(EarlyAsk)
 }
 
 package enum InboxAnswer: Hashable, Sendable {
@@ -72,7 +70,6 @@ extension InboxAsk: BinaryCodable {
         case .rows(let count): writer.fields(5, count)
         case .repeats(let label, let marks): writer.fields(7, label, marks)
         case .equalFees(let sales): writer.fields(8, sales)
-        case .early(let ask): writer.fields(9, ask)
         }
     }
 
@@ -93,7 +90,6 @@ extension InboxAsk: BinaryCodable {
             self = .portion(portion)
         case 7: self = .repeats(label: try reader.field(), try reader.field())
         case 8: self = .equalFees(try reader.field())
-        case 9: self = .early(try reader.field())
         default: throw .invalid(what: "ask about foreign files", offset: start)
         }
     }

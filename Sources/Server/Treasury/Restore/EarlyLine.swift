@@ -1,9 +1,9 @@
-package import Clearing
+import Clearing
 import Payments
-package import Primitives
+import Primitives
 
 /// A host's dispute, fraud warning or returned refund, kept until its lost payment is adopted.
-package enum EarlyLine: Hashable, Sendable {
+enum EarlyLine: Hashable, Sendable {
     case own(ClearingLine)
     case mapped(AcquirerLine)
 
@@ -63,7 +63,7 @@ package enum EarlyLine: Hashable, Sendable {
 }
 
 /// A request about lines that precede their payments' adoption. From version 26 of the cluster on.
-package enum EarlyAsk: Hashable, Sendable {
+enum EarlyAsk: Hashable, Sendable {
     /// No shard has the payments of these lines, and another one gets their breaks.
     case disown([ClearingLine])
     /// Answered with the id of the payment that takes it. A line with money comes only as a trial.
@@ -75,14 +75,14 @@ package enum EarlyAsk: Hashable, Sendable {
 }
 
 extension EarlyLine: BinaryCodable {
-    package func encode(to writer: inout ByteWriter) {
+    func encode(to writer: inout ByteWriter) {
         switch self {
         case .own(let line): writer.fields(0, line)
         case .mapped(let row): writer.fields(1, row)
         }
     }
 
-    package init(from reader: inout ByteReader) throws(DecodingError) {
+    init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .own(try reader.field())
@@ -93,7 +93,7 @@ extension EarlyLine: BinaryCodable {
 }
 
 extension EarlyAsk: BinaryCodable {
-    package func encode(to writer: inout ByteWriter) {
+    func encode(to writer: inout ByteWriter) {
         switch self {
         case .disown(let lines): writer.fields(0, lines)
         case .offer(let line, let isTrial): writer.fields(1, line, isTrial)
@@ -102,7 +102,7 @@ extension EarlyAsk: BinaryCodable {
         }
     }
 
-    package init(from reader: inout ByteReader) throws(DecodingError) {
+    init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .disown(try reader.field())

@@ -1,6 +1,5 @@
 import Clearing
 import Cluster
-import Environment
 import Gateway
 import Payments
 import Primitives
@@ -115,10 +114,7 @@ struct EarlyNotices {
     /// Asks a shard, which may be this one.
     func ask(_ ask: EarlyAsk, of place: Int, about source: String) async -> BreakAnswer? {
         if place == Int(shard.group.rawValue) { return await answer(ask, about: source) }
-        let reply = await shard.place.directory.view.ask(
-            .inbox(source: source, .early(ask)), of: place,
-            deadline: shard.loop.now + BreakDesk.patience)
-        return if case .break(let own)? = reply { own } else { nil }
+        return await shard.place.directory.view.ask(ask, about: source, of: place)
     }
 
     // MARK: In the payment's shard
