@@ -44,6 +44,7 @@ struct RestoreStories {
         try run.desk.wait("the window") { try run.operations.doubts().isEmpty }
         run.folders.losesNextOrder = true
         try post("/v1/payouts", "currency=usd&amount=\(book.addPayout())")
+        try run.calendar.pass(days: 1)
         try run.desk.wait("the payout's order") { !run.folders.losesNextOrder }
     }
 
@@ -105,7 +106,10 @@ struct RestoreStories {
         try run.operations.backUp()
         try restore {}
         try post("\(Self.path)/\(id)/capture")
+        run.injector.setDark(true)
         for node in run.gateway.nodes.indices { run.injector.crash(node, .kill) }
+        try run.calendar.pass(days: 2 * ProcessorTerms.holdDayCount)
+        run.injector.setDark(false)
     }
 
     /// The window needs the statement of each day, also of the one before the debit's booking.
