@@ -13,5 +13,5 @@ load:
 steps:
   - {fault: restore, by: 3s, at: 1s}
   - {fault: split, at: 4500ms}
-  - {fault: day-end, by: 12d, at: 4500ms}
+  - {fault: day-end, by: 25d, at: 4500ms}
 cases: [adopted_and_disputed, early_line_booked, split]

@@ -44,7 +44,11 @@ struct Books {
                 breaks: breaks["\(payment.id)"] ?? [],
                 processors: others.processors.filter { one in
                     payment.attempts.contains { $0.trace.link == one.link.name }
-                }, isRestored: isRestored)
+                }, isRestored: isRestored,
+                precedesOpening: snapshot.money.contains {
+                    $0.window.newest(isLive: payment.isLive).map { payment.created < $0.end }
+                        == true
+                } || payment.isAdopted)
         }
         return Books(
             snapshot: snapshot, compared: compared, journaled: journaled, host: host,

@@ -51,6 +51,8 @@ struct PaymentComparison {
     /// Those behind the links of its attempts.
     let processors: [WorldProcessor]
     let isRestored: Bool
+    /// Whether a restore may have lost its orders and notices.
+    let precedesOpening: Bool
 
     var losesNotices: Bool { processors.contains(where: \.hasLostNotices) }
 
@@ -133,7 +135,7 @@ struct PaymentComparison {
             (.rivalRefund, isRefundUnmade && hasOwnRefund),
             (
                 .disputedRefund,
-                (hasOwnRefund || isRestored && hasRefundBehindDispute)
+                (hasOwnRefund || precedesOpening && hasRefundBehindDispute)
                     && theirs.contains {
                         $0.count(.dispute) > 0
                             && $0.sum(.refund) + $0.sum(.dispute) / Int64($0.count(.dispute))
@@ -157,13 +159,13 @@ struct PaymentComparison {
         payment.hasOpenDispute
             && theirs.contains {
                 $0.kind != nil
-                    && (losesNotices || isRestored
+                    && (losesNotices || precedesOpening
                         || $0.count(.dispute) > $0.count(.disputeWon) + $0.count(.disputeLost))
             }
     }
 
     private var hasUntoldCase: Bool {
-        (losesNotices || isRestored) && ours.disputeCount > 0
+        (losesNotices || precedesOpening) && ours.disputeCount > 0
             && theirs.contains { $0.kind == .adyen && $0.count(.dispute) > ours.disputeCount }
             && !theirs.contains(where: \.hasOwnActs)
     }

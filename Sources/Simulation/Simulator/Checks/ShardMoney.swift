@@ -26,6 +26,7 @@ struct ShardMoney: Sendable {
     var adjustments: [Adjustment] = []
     /// The open ones.
     var breaks: [ClearingBreak] = []
+    var window = WindowOfDoubt()
     var balances: [(account: Account, funds: Balance.Funds)] = []
 
     static func read(beside books: ShardBooks, at node: isolated Node) async -> ShardMoney {
@@ -39,6 +40,7 @@ struct ShardMoney: Sendable {
             money.adjustments.append(one)
         }
         money.breaks = await replica.openBreaks()
+        money.window = await replica.windowOfDoubt()
         var seen: Set<Account> = []
         let accounts =
             books.payments.map { Account(.payment($0)) }
