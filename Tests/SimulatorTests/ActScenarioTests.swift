@@ -14,7 +14,7 @@ import Testing
                 "break_settled_elsewhere", "fault_notices_never", "fault_leader_killed",
                 "paid_to_merchant", "merchants_paid", "decision_outlived_its_leader",
             ]
-        try expectCases(paths, in: 3...40, least: 8) { .acts(seed: $0) }
+        try expectCases(paths, in: 3...40, least: 18) { .acts(seed: $0) }
     }
 
     @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {

@@ -8,7 +8,7 @@ import Testing
     )
     func deposed() throws {
         var (cutCount, requestCount) = (0, 0)
-        for seed in 1...3 as ClosedRange<UInt64> {
+        for seed in 1...4 as ClosedRange<UInt64> {
             let verdict = try DeposedScenario.run(seed: seed)
             #expect(verdict.violations.isEmpty, "seed \(seed)")
             cutCount += verdict.faultCounts["partition one way"] ?? 0

@@ -5,7 +5,7 @@ import Testing
 @Suite struct DeviceScenarioTests {
     @Test(
         "each sale has one payment, through faults and a split", .tags(.long),
-        arguments: 1...3 as ClosedRange<UInt64>)
+        arguments: 1...4 as ClosedRange<UInt64>)
     func seeds(seed: UInt64) throws {
         let verdict = try SimulatedChaos.verdict(.devices(seed: seed))
         #expect(verdict.violations == [])

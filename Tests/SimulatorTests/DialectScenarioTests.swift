@@ -12,7 +12,7 @@ struct DialectScenarioTests {
         var options = GatewayScenario.Options()
         options.dialects = Self.dialects
         var drawn: Set<String> = []
-        for seed in 1...2 * UInt64(Self.dialects.count) {
+        for seed in 1...12 as ClosedRange<UInt64> {
             let verdict = try GatewayScenario.run(seed: seed, options: options)
             #expect(verdict.violations.isEmpty, "seed \(seed) in \(verdict.dialect)")
             #expect(verdict.paymentCount > 0)

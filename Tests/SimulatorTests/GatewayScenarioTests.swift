@@ -3,7 +3,7 @@ import Testing
 
 /// The whole gateway in the world: nodes, one acquirer, clients and faults.
 @Suite struct GatewayScenarioTests {
-    @Test("60 seeds keep every promise, and the first 12 have every kind of fault", .tags(.long))
+    @Test("200 seeds keep every promise, and the first 12 have every kind of fault", .tags(.long))
     func seeds() throws {
         var unseen: Set<String> = [
             "power loss of the node", "kill of the node", "kill of the acquirer", "partition",
@@ -12,7 +12,7 @@ import Testing
             "disconnect before", "disconnect after", "delay",
         ]
         var hashes = Set<UInt64>()
-        for seed in 1...60 as ClosedRange<UInt64> {
+        for seed in 1...200 as ClosedRange<UInt64> {
             let verdict = try GatewayScenario.run(seed: seed)
             #expect(hashes.insert(verdict.traceHash).inserted, "seed \(seed)")
             #expect(verdict.violations.isEmpty, "seed \(seed)")
@@ -27,7 +27,7 @@ import Testing
     @Test("an uncaptured hold is released in time, and never before", .tags(.long))
     func expiry() throws {
         var expiredHoldCount = 0
-        for seed in 1...3 as ClosedRange<UInt64> {
+        for seed in 1...8 as ClosedRange<UInt64> {
             var options = GatewayScenario.Options()
             options.hasFaults = false
             let verdict = try GatewayScenario.run(seed: seed, options: options)
@@ -37,9 +37,9 @@ import Testing
         #expect(expiredHoldCount > 8)
     }
 
-    @Test("three nodes keep every promise in 12 seeds", .tags(.long), arguments: 0..<4)
+    @Test("three nodes keep every promise in 24 seeds", .tags(.long), arguments: 0..<4)
     func threeNodes(part: UInt64) throws {
-        try keepsEveryPromise(nodeCount: 3, seeds: (part * 3 + 1)...(part * 3 + 3))
+        try keepsEveryPromise(nodeCount: 3, seeds: (part * 6 + 1)...(part * 6 + 6))
     }
 
     @Test(
@@ -56,15 +56,15 @@ import Testing
         #expect(first.stepCount == second.stepCount)
     }
 
-    @Test("five nodes keep every promise in 2 seeds", .tags(.long))
+    @Test("five nodes keep every promise in 4 seeds", .tags(.long))
     func fiveNodes() throws {
-        try keepsEveryPromise(nodeCount: 5, seeds: 1...2)
+        try keepsEveryPromise(nodeCount: 5, seeds: 1...4)
     }
 
     /// Four of them have no replica of a shard, and send their requests to the others.
     @Test("nine nodes keep every promise", .tags(.long))
     func nineNodes() throws {
-        try keepsEveryPromise(nodeCount: 9, seeds: 1...1)
+        try keepsEveryPromise(nodeCount: 9, seeds: 1...2)
     }
 
     private func keepsEveryPromise(

@@ -7,7 +7,7 @@ import Testing
         throws
     {
         var seen: Set<String> = []
-        for seed in 1...12 as ClosedRange<UInt64> {
+        for seed in 1...20 as ClosedRange<UInt64> {
             let verdict = try SimulatedChaos.verdict(.methods(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.keys)

@@ -10,14 +10,14 @@ import Testing
             "chargeback", "refund_returned", "payout_returned", "sale_decided_by_file",
             "killed_amid_lines",
         ]
-        try expectCases(cases, in: 2...20, least: 5) { .money(seed: $0) }
+        try expectCases(cases, in: 2...20, least: 12) { .money(seed: $0) }
     }
 
     @Test(
         "so do they, and the fees, when an acquirer's own files come late, cut and twice",
         .tags(.long))
     func mappedFiles() throws {
-        try expectCases(["fee", "repeat", "chargeback"], in: 1...6, least: 2) {
+        try expectCases(["fee", "repeat", "chargeback"], in: 1...6, least: 3) {
             .money(seed: $0, isMapped: true)
         }
     }
@@ -26,14 +26,14 @@ import Testing
     func iso20022() throws {
         // Four seeds in a row have each style of messages.
         let cases = ["payout_paid", "payout_returned", "order_resent"]
-        try expectCases(cases, in: 6...30, least: 4) { .money(seed: $0, speaksISO20022: true) }
+        try expectCases(cases, in: 6...30, least: 5) { .money(seed: $0, speaksISO20022: true) }
     }
 
     @Test(
         "no payout is ordered under a sanctions hit, or by a node that lacks the list", .tags(.long)
     )
     func sanctions() throws {
-        try expectCases(["payout_waited_for_list"], in: 1...8, least: 2) {
+        try expectCases(["payout_waited_for_list"], in: 1...8, least: 4) {
             .money(seed: $0, speaksISO20022: $0.isMultiple(of: 2), isListed: true)
         }
     }

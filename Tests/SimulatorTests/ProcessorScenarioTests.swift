@@ -12,7 +12,7 @@ import Testing
             "fallback_notSent", "fallback_reversed", "challenge_passed_at_stripe",
             "challenge_passed_at_adyen", "challenge_closed", "unproven_close", "late_hold_closed",
         ]
-        try expectCases(paths, in: 2...40, least: 8) { .processors(seed: $0) }
+        try expectCases(paths, in: 2...40, least: 20) { .processors(seed: $0) }
     }
 
     @Test(

@@ -10,7 +10,7 @@ import Testing
     @Test("further seeds do too, and see both ends of the races", .tags(.long)) func seeds() throws
     {
         var seen: Set<String> = []
-        for seed: UInt64 in 2...5 {
+        for seed: UInt64 in 2...7 {
             let verdict = try SimulatedChaos.verdict(.records(seed: seed))
             #expect(verdict.violations == [], "seed \(seed)")
             #expect(verdict.counts["split"] == 1)

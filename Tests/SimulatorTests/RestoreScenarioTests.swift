@@ -6,7 +6,7 @@ import Testing
     @Test("no money moves twice without a name, at any kind of link", .tags(.long))
     func seeds() throws {
         var seen: Set<String> = []
-        for seed in 3...18 as ClosedRange<UInt64> {
+        for seed in 3...24 as ClosedRange<UInt64> {
             let run = try SimulatedChaos.run(.restore(seed: seed))
             #expect(run.violations == [], "seed \(seed)")
             seen.formUnion(run.counts.keys)
