@@ -47,13 +47,22 @@ package final class EventBook {
 
     /// - Parameters:
     ///   - number: that of the message's header, as `previous`.
-    package func receive(_ number: UInt64, _ previous: UInt64, _ body: [UInt8]) {
+    ///   - mayBeErased: whether a person may be erased between two deliveries of an event.
+    package func receive(
+        _ number: UInt64, _ previous: UInt64, _ body: [UInt8], mayBeErased: Bool = false
+    ) {
         guard deliveries[number]?.body != body else { return }
         guard let json = JSONText(body), let type = json["type"]?.text, let id = json["id"]?.text,
             EventID(id)?.number == number
         else { return faults.append("event \(number) cannot be read") }
         if let known = bodies.updateValue(body, forKey: id) {
             guard known != body else { return }
+            // A former leader's message may come last.
+            if mayBeErased, let old = JSONText(known),
+                json.isErasure(of: old) || old.isErasure(of: json)
+            {
+                return
+            }
             let parts = known.firstDifference(from: body)
             return faults.append("event \(number) came with another body: \(type), \(parts)")
         }
@@ -135,5 +144,22 @@ package final class EventBook {
             }
         }
         return found
+    }
+}
+
+extension JSONText {
+    /// Whether the only differences are values that have become null or empty, or are gone.
+    fileprivate func isErasure(of old: JSONText) -> Bool {
+        switch self {
+        case old, .null, .string(""): true
+        case .array(let items):
+            items.count <= old.elements.count
+                && zip(items, old.elements).allSatisfy { $0.isErasure(of: $1) }
+        case .object(let members):
+            members.allSatisfy {
+                $0.name == "deleted" || $0.value.isErasure(of: old[$0.name] ?? .null)
+            }
+        case .bool, .number, .string: false
+        }
     }
 }

@@ -25,6 +25,8 @@ final class SimulatedHooks: @unchecked Sendable {
     var isHealed = false
     /// Set in a world in which days pass. They also apply to the `others`.
     var clocks: (() -> Clocks)?
+    /// Set in a world that erases customers, also for the `others`.
+    var meetsErasures = false
     private var failingSince: Int64?
     /// The calm time of the first acceptance since the last failure.
     fileprivate var acceptedAt: Duration?
@@ -121,7 +123,9 @@ struct SimulatedHookSender: WebhookSender {
         let clocks = self.hooks.clocks?()
         guard isAccepted || hooks.hasFailedForDays(post.body, by: clocks) else { return answer }
         // The answer may not reach a node that has ended meanwhile; the message was there.
-        hooks.book.receive(event, number("Sunny-Previous-Event-Number"), post.body)
+        hooks.book.receive(
+            event, number("Sunny-Previous-Event-Number"), post.body,
+            mayBeErased: self.hooks.meetsErasures)
         hooks.didReceive(post.body)
         hooks.acceptedAt = hooks.acceptedAt ?? clocks?.calm
         return .status(200)

@@ -56,6 +56,9 @@ struct PlanRunner {
             gateway.revisions = Revisions(run)
         }
         gateway.hooks.clocks = { [unowned run] in (run.calendar.now, run.gateway.calmTime) }
+        gateway.hooks.meetsErasures = run.scenario.load.workloads.contains {
+            [.records, .savedCards, .cardFiles].contains($0.kind)
+        }
         // They configure the nodes.
         _ = (run.operations, run.chaos)
         gateway.start(joins: run.joins)
