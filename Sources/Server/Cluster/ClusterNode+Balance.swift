@@ -110,7 +110,8 @@ extension ClusterNode {
 
     /// A slow leader is still better than one that cannot reach the group's counterparts.
     private func giveToQuicker(_ led: [any GroupShell]) {
-        let peers = substitutes.filter { hears($0) && isForLeading($0) && !isSlow($0) }
+        let fit = substitutes.filter { isConnected($0) && isForLeading($0) && !isSlow($0) }
+        let peers = fit.filter(hears) + fit.filter { !hears($0) }
         for group in led {
             let able = reach.onLoop { reach in peers.filter { reach.admits($0, to: group.group) } }
             let home = preferredLeaders(of: group.group)

@@ -28,6 +28,8 @@ extension ShardHost {
     private static let patience = Duration.milliseconds(1500)
     /// The pause after a failed transfer, in which the shard works.
     private static let transferRetryDelay = Duration.seconds(4)
+    /// Outlasts four retransmissions of a packet.
+    private static let lossPatience = Duration.seconds(4)
     /// Shorter than the pause between two looks at the balance, so that no two waits overlap.
     private static let lullPatience = Duration.seconds(2)
     private static let lookInterval = Duration.milliseconds(5)
@@ -84,6 +86,10 @@ extension ShardHost {
 
     private func finishMove(to peers: [MemberID], _ urgency: MoveUrgency) async {
         let isIdle = await comeToRest()
+        if urgency == .soon, node.onLoop({ $0.pace.network.isOn }) {
+            await transferDespiteLoss(to: peers)
+            return endMove()
+        }
         let target = isIdle || urgency == .soon ? peers.first { transfer(to: $0) == nil } : nil
         if let target {
             let end = loop.now + raft.options.electionTimeout
@@ -99,6 +105,20 @@ extension ShardHost {
             nextMoveAt = loop.now + Self.transferRetryDelay
         }
         endMove()
+    }
+
+    /// Offers the leadership to the peers in turn, as lost packets make most transfers time out.
+    /// The shard stays at rest meanwhile, so that they can catch up with its log.
+    private func transferDespiteLoss(to peers: [MemberID]) async {
+        let (term, end) = (raft.servingTerm, loop.now + Self.lossPatience)
+        var order = peers
+        while term != nil, raft.servingTerm == term, loop.now < end {
+            if let place = order.firstIndex(where: { transfer(to: $0) == nil }) {
+                order.append(order.remove(at: place))
+            }
+            await loop.sleep(for: Self.lookInterval)
+        }
+        nextMoveAt = loop.now + (raft.servingTerm == nil ? .zero : Self.transferRetryDelay)
     }
 
     /// The target did not take the leadership.
