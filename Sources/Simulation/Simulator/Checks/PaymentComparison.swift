@@ -155,11 +155,16 @@ struct PaymentComparison {
         payment.amountDisputed > 0 && journaled.refunded > ours.refunded
     }
 
+    /// Some of Adyen's decisions name only the payment, and so fit each of its disputes.
+    private var withUnnamedCases: [JournaledPayment] {
+        theirs.filter { $0.kind == .adyen && $0.count(.dispute) > 1 && !$0.hasOwnActs }
+    }
+
     private var isUndecided: Bool {
         payment.hasOpenDispute
             && theirs.contains {
                 $0.kind != nil
-                    && (losesNotices || precedesOpening
+                    && (losesNotices || precedesOpening || !withUnnamedCases.isEmpty
                         || $0.count(.dispute) > $0.count(.disputeWon) + $0.count(.disputeLost))
             }
     }
@@ -194,7 +199,7 @@ struct PaymentComparison {
     /// Whether an open break stands for a difference, or the gateway could not have heard of it.
     private var mayDiffer: Bool {
         let causes = causes
-        if losesNotices, causes.contains(.elsewhere) { return true }
+        if losesNotices || precedesOpening, causes.contains(.elsewhere) { return true }
         let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .untoldCase]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
@@ -235,7 +240,10 @@ struct PaymentComparison {
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
-        let rest = breaks.filter { !(isUndecided && $0.id.contains(":undecided-")) }
+        let rest = breaks.filter { found in
+            !(isUndecided && found.id.contains(":undecided-"))
+                && !withUnnamedCases.contains { found.id.hasSuffix(":dispute-\($0.id)") }
+        }
         guard rest.isEmpty else {
             let isCaused = causes.contains { cause in
                 cause != .undecided
