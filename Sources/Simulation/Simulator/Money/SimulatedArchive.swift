@@ -22,6 +22,8 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     private(set) var failureCount = 0
     /// Limits `isDown` to the names with this prefix.
     var downPrefix = ""
+    /// Refuses the next part of a log, once.
+    var refusesNextLog = false
     private var newestLog: String?
 
     init(_ world: World) { random = world.makeRandom("archive") }
@@ -40,6 +42,10 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     }
 
     func put(_ bytes: [UInt8], as name: String) throws {
+        if refusesNextLog, name.contains("/log/") {
+            (refusesNextLog, failureCount) = (false, failureCount + 1)
+            throw ArchiveError("status 503")
+        }
         try mayFail(name)
         objects[name] = bytes
         if name.contains("/log/") { newestLog = name }

@@ -51,7 +51,10 @@ final class MoneyWorkload: Workload {
             if number == 9 { changeAccount() }
             if plan.isAimed { try disturb(number) }
         }
-        if plan.isAimed { (run.folders.isFaulty, run.archive.isFaulty) = (false, false) }
+        guard plan.isAimed else { return }
+        (run.folders.isFaulty, run.archive.isFaulty) = (false, false)
+        // Its backups would mend the hole that an earlier failure has left.
+        run.archive.refusesNextLog = true
     }
 
     func willRestore() { shop.willRestore() }
