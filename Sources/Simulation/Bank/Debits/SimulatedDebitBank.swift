@@ -27,7 +27,7 @@ package struct SimulatedDebitBank: SimulatedProcessor {
 
     package static let account = "DE02120300000000202051"
     package static let creditorID = "DE98ZZZ09999999999"
-    /// Longer than a window of doubt. The test clock can skip years.
+    /// At each end of a jump: longer than a window of doubt. The test clock can skip years.
     private static let skippedDayCountMax: Int64 = 14
     private static let style = MessageStyle(account: account)
 
@@ -81,10 +81,14 @@ package struct SimulatedDebitBank: SimulatedProcessor {
             state(on: owed, turn)
             owedDay = nil
         }
-        var skipped = max(day ?? turn.today, turn.today.advanced(by: -Self.skippedDayCountMax))
+        var skipped = day ?? turn.today
+        let middle = skipped.advanced(by: Self.skippedDayCountMax)
         while skipped < turn.today.advanced(by: -1) {
             state(on: skipped, turn)
             skipped = skipped.advanced(by: 1)
+            if skipped == middle {
+                skipped = max(skipped, turn.today.advanced(by: -Self.skippedDayCountMax))
+            }
         }
         while let (place, outcome) = agenda.next(turn) {
             guard orders[place].state == .waiting else { continue }
