@@ -1,3 +1,4 @@
+import Chaos
 import Linearizability
 import Simulator
 import Testing
@@ -13,6 +14,15 @@ import Testing
         // Shrinking plays it dozens of times.
         if flaw != nil { (options.paymentCount, options.faultDuration) = (6, .seconds(20)) }
         return options
+    }
+
+    @Test("a seed's plan is a valid scenario file, also with overlaps", arguments: [1, 3, 5])
+    func file(nodeCount: Int) throws {
+        for seed in 1...12 as ClosedRange<UInt64> {
+            let text = ScenarioWriter.text(GatewayPreset(seed: seed, options(nodeCount)).plan)
+            let plan = try ScenarioFile.read(Array(text.utf8), name: "gateway", file: "gateway")
+            #expect(ScenarioWriter.text(plan) == text)
+        }
     }
 
     @Test("a script is read as it was written")

@@ -25,7 +25,10 @@ enum StepReader {
         var steps: [ChaosStep] = []
         for section in sections {
             let step = try readStep(section, cluster, load, earlier: steps)
-            if let other = steps.first(where: { $0.excludes(step, in: cluster) }) {
+            // Workloads run only in virtual time, where a machine can have any faults at once.
+            if load.workloads.isEmpty,
+                let other = steps.first(where: { $0.excludes(step, in: cluster) })
+            {
                 let isOfMachines = [.nodes, .connections].contains(step.fault.subject)
                 throw section.failure(
                     "fault",
