@@ -6,7 +6,7 @@ private let start = MonotonicInstant(nanoseconds: 1_000_000_000)
 
 @Suite struct PaceMeterTests {
     private let steady = Array(repeating: 300, count: 9)
-    private let lossy = [80, 280, 80, 680, 280, 80, 80, 480, 80]
+    private let lossy = [80, 280, 80, 1480, 280, 80, 80, 480, 80]
 
     /// - Parameter lines: each peer's round trips in milliseconds. A peer without any is silent.
     private func network(_ lines: [Int]...) -> PaceMeter.Grade {
@@ -18,7 +18,7 @@ private let start = MonotonicInstant(nanoseconds: 1_000_000_000)
                 meter.answered(round: round, by: peer, at: start + .milliseconds(time))
             }
         }
-        return meter.network(to: peers) { !lines[$0 == peers[0] ? 0 : 1].isEmpty }
+        return meter.network(to: peers, at: start) { !lines[$0 == peers[0] ? 0 : 1].isEmpty }
     }
 
     private func meter(writes: [Int]) -> PaceMeter {
@@ -37,12 +37,14 @@ private let start = MonotonicInstant(nanoseconds: 1_000_000_000)
         #expect(network(lossy, steady) == .good)
     }
 
-    @Test("distance, a longer route, one outage and silence are not bad")
+    @Test("distance, a longer route, one outage, mild loss and silence are not bad")
     func noLoss() {
         let (rerouted, cut) = (steady + [900, 900, 900, 900], steady + [9000, 300])
         #expect(network(steady, steady) == .good)
         #expect(network(rerouted, rerouted) == .fair)
         #expect(network(cut, cut) == .suspect)
+        let mild = lossy.map { min($0, 680) }
+        #expect(network(mild, mild) == .suspect)
         #expect(network([], []) == .suspect)
     }
 

@@ -61,7 +61,9 @@ extension ClusterNode {
         reach.onLoop { $0.review(shards) }
         guard !isSlow(seat.member) else { return giveToQuicker(led) }
         if sendHome(led) { return }
-        for peer in serving where load >= peer.load + Self.balanceSlack && !isSlow(peer.member) {
+        // The groups of a slow peer are here only for a while.
+        let slack = Self.balanceSlack + (serving.contains { isSlow($0.member) } ? 1 : 0)
+        for peer in serving where load >= peer.load + slack && !isSlow(peer.member) {
             for group in shards where group.canMove(to: peer.member) {
                 guard mayOffer(group.group, to: peer.member) else { continue }
                 let preferred = preferredLeaders(of: group.group)
@@ -111,11 +113,15 @@ extension ClusterNode {
     /// A slow leader is still better than one that cannot reach the group's counterparts.
     private func giveToQuicker(_ led: [any GroupShell]) {
         let fit = substitutes.filter { isConnected($0) && isForLeading($0) && !isSlow($0) }
-        let peers = fit.filter(hears) + fit.filter { !hears($0) }
+        var loads = Dictionary(peersByLoad.map { ($0.member, $0.load) }) { first, _ in first }
+        func rank(_ peer: MemberID) -> Int { hears(peer) ? loads[peer, default: 0] : .max }
         for group in led {
+            let peers = fit.sorted { rank($0) < rank($1) }
             let able = reach.onLoop { reach in peers.filter { reach.admits($0, to: group.group) } }
             let home = preferredLeaders(of: group.group)
-            group.move(to: able.filter(home.contains) + able.filter { !home.contains($0) }, .soon)
+            let order = able.filter(home.contains) + able.filter { !home.contains($0) }
+            guard let first = order.first, group.move(to: order, .soon) else { continue }
+            if isMerchants(group.group) { loads[first, default: 0] += 1 }
         }
     }
 

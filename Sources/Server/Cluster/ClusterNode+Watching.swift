@@ -94,7 +94,7 @@ extension ClusterNode {
         pace.meter.look(at: now)
         let peers = substitutes
         let (disk, network) = (
-            pace.meter.disk(at: now), pace.meter.network(to: peers, hears: hears)
+            pace.meter.disk(at: now), pace.meter.network(to: peers, at: now, hears: hears)
         )
         var next = pace
         next.disk.look(disk, at: now) { majority(of: peers, at: now) }

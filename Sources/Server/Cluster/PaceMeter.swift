@@ -16,17 +16,22 @@ package struct PaceMeter: Sendable {
     private struct Line {
         var timed: (round: UInt64, sentAt: MonotonicInstant)?
         var roundTrip: Duration?
-        /// For each of the last round trips, its difference to the one before in retransmissions.
-        var jitters: [Int] = []
+        /// For each of the last round trips, its difference to the one before.
+        var jitters: [Duration] = []
 
         var grade: Grade {
             // A single outage adds at most four: two as it begins, and two as it ends.
-            switch jitters.reduce(0, +) {
+            switch jitters.reduce(0, { $0 + PaceMeter.retransmissionCount(in: $1) }) {
             case 0 where jitters.count == PaceMeter.roundTripCount: .good
             case ...2: .fair
-            case ...5: .suspect
+            case ...4: .suspect
             default: .bad
             }
+        }
+
+        func hasStalled(at now: MonotonicInstant) -> Bool {
+            let overdue: Duration = now - (timed?.sentAt ?? now) - (roundTrip ?? .zero)
+            return max(overdue, jitters.max() ?? .zero) >= PaceMeter.stall
         }
     }
 
@@ -39,6 +44,8 @@ package struct PaceMeter: Sendable {
     private static let roundTripCount = 8
     /// A little less than TCP's shortest retransmission timeout, 200 ms.
     private static let retransmission = Duration.milliseconds(170)
+    /// Nearly three retransmissions of one packet. Milder loss costs less than a handover.
+    private static let stall = Duration.milliseconds(1300)
     /// The time in which a large frame leaves for another continent.
     private static let bulkTime = Duration.seconds(3)
     /// More writes in a row than one checkpoint delays.
@@ -51,6 +58,10 @@ package struct PaceMeter: Sendable {
     private static let lagMax = Duration.milliseconds(80)
 
     package init() {}
+
+    private static func retransmissionCount(in jitter: Duration) -> Int {
+        jitter < retransmission ? 0 : jitter < retransmission * 2 ? 1 : 2
+    }
 
     package mutating func beginWrite(at now: MonotonicInstant) { writingSince = now }
 
@@ -85,7 +96,7 @@ package struct PaceMeter: Sendable {
         if let last = line.roundTrip {
             let change = max(roundTrip, last) - min(roundTrip, last)
             if line.jitters.count == Self.roundTripCount { line.jitters.removeFirst() }
-            line.jitters.append(Int(min(2, change / Self.retransmission)))
+            line.jitters.append(change)
         }
         line.roundTrip = roundTrip
     }
@@ -111,11 +122,14 @@ package struct PaceMeter: Sendable {
 
     /// The grade of the best connections that give this node a majority. Silence alone is never
     /// bad: `Probation` deals with it.
-    package func network(to peers: [MemberID], hears: (MemberID) -> Bool) -> Grade {
+    package func network(to peers: [MemberID], at now: MonotonicInstant, hears: (MemberID) -> Bool)
+        -> Grade
+    {
         guard !peers.isEmpty else { return .fair }
         let grades = peers.map { max(lines[$0]?.grade ?? .fair, hears($0) ? .good : .suspect) }
             .sorted()
         let needed = grades[(peers.count - 1) / 2]
-        return needed == .suspect && grades.last == .bad ? .bad : needed
+        guard needed >= .suspect, grades.last == .bad else { return needed }
+        return peers.contains { lines[$0]?.hasStalled(at: now) == true } ? .bad : .suspect
     }
 }
