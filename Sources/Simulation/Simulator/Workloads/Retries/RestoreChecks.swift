@@ -1,5 +1,6 @@
 import Clearing
 import Payments
+import Primitives
 import ProcessorHost
 import Processors
 
@@ -29,7 +30,9 @@ struct RestoreChecks {
             let offline = retries.compactMap(\.payment.offline)
             let fates: KeyValuePairs<String, Bool> = [
                 "two_lost_halves": lost.count > 1,
-                "double_with_lost_refund": lost.flatMap(\.refunds).contains(where: \.isAdopted),
+                "double_with_lost_refund": lost.flatMap(\.refunds).contains { refund in
+                    retries.contains { refund.created < $0.payment.created }
+                },
                 "device_sale_lost": offline.contains { $0.device != nil },
                 "retry_deferred": offline.contains { $0.device == nil },
                 "retry_unheard": retries.contains { $0.theirs.isEmpty },

@@ -26,7 +26,7 @@ struct RestoreStories {
         case .amidPreparation: try endArchiveAmidPreparation(at: processor)
         case .paidBetweenRestores: try payBetweenRestores(at: processor)
         case .refundSettlesLate: try settleRefundLate(at: processor)
-        case .captureOutlivesKey: try outliveKey()
+        case .captureOutlivesKey: try outliveKey(at: processor)
         case .debitFallsDue: try letDebitFallDue()
         }
     }
@@ -100,13 +100,14 @@ struct RestoreStories {
         try run.desk.wait("the bank's list") { try !run.operations.doubts().contains("pix") }
     }
 
-    /// A new leader cannot know that the waiting capture was never sent.
-    private func outliveKey() throws {
+    /// A new leader cannot know that the waiting capture was never sent, or that its hold has ended.
+    private func outliveKey(at adyen: WorldProcessor) throws {
         let id = try order(Self.hold)()
         try run.operations.backUp()
         try restore {}
         try post("\(Self.path)/\(id)/capture")
         run.injector.setDark(true)
+        adyen.tell("notices never")
         for node in run.gateway.nodes.indices { run.injector.crash(node, .kill) }
         try run.calendar.pass(days: 2 * ProcessorTerms.holdDayCount)
         run.injector.setDark(false)
