@@ -100,7 +100,7 @@ struct RestoreStories {
         try run.desk.wait("the bank's list") { try !run.operations.doubts().contains("pix") }
     }
 
-    /// A new leader cannot know that the waiting capture was never sent, or that its hold has ended.
+    /// A new leader cannot know that the capture was never sent, or that its hold has ended.
     private func outliveKey(at adyen: WorldProcessor) throws {
         let id = try order(Self.hold)()
         try run.operations.backUp()
