@@ -178,8 +178,12 @@ final class RetryingShop {
         _ path: String, _ body: String, key: String, _ then: @escaping (JSONText) -> Void = { _ in }
     ) {
         let key = "book\(book.number)-\(key)"
+        // After days of downtime the same key would rightly make a new order.
+        let keyEnd = run.calendar.wallNow.advanced(byMilliseconds: CivilDay.milliseconds)
         client.send("POST", path, body, key: key) { [self] answer in
-            answered.append { [unowned self] in client.send("POST", path, body, key: key, then) }
+            answered.append { [unowned self] in
+                if run.calendar.wallNow < keyEnd { client.send("POST", path, body, key: key, then) }
+            }
             then(answer)
         }
     }
