@@ -19,10 +19,14 @@ public protocol LinkCredentials: Sendable {
 
     /// Starts to find and store the account of a credential that has just worked.
     func learnAccount(of link: String, merchant: MerchantID?)
+
+    /// False while the copy may lack a credential that was set before the node's start.
+    var hasCaughtUp: Bool { get }
 }
 
 extension LinkCredentials {
     public var version: UInt64 { 0 }
+    public var hasCaughtUp: Bool { true }
 
     public func learnAccount(of link: String, merchant: MerchantID?) {}
 

@@ -82,7 +82,8 @@ extension LinkParts {
         var offer = LinkOffer(isLive: isLive)
         for link in links where link.options.isLive == isLive {
             // Such a link serves only the merchants that have an account at its processor.
-            if link.options.payee == .merchant,
+            // Just after a start that is unknown, and the payment itself waits for the credentials.
+            if link.options.payee == .merchant, credentials.version > 0 || credentials.hasCaughtUp,
                 credentials.credential(of: link.options.name, merchant: merchant) == nil
             {
                 continue

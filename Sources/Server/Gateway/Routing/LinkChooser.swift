@@ -110,6 +110,7 @@ package struct LinkChooser {
     func rulesOut(_ command: SetupCommand, of intent: SetupIntent) -> Bool {
         guard let needs = verification(of: command, on: intent)?.needs else { return false }
         return links?.onLoop { $0.cannotMeet(needs) } == true
+            && !awaitsCredentials(isLive: needs.isLive)
     }
 
     /// The same for a command's attempt.
@@ -125,6 +126,7 @@ package struct LinkChooser {
     }
 
     private func refusal(of needs: LinkNeeds) -> CommandReply {
+        if awaitsCredentials(isLive: needs.isLive) { return .failure(.unavailable) }
         guard needs.custody.hasNumber else {
             return .outcome(.refused(.object(.unserved(.cardOutOfReach)), nil), replayOf: nil)
         }
@@ -159,13 +161,18 @@ package struct LinkChooser {
         return .outcome(.refused(.noLinkAvailable, payment), replayOf: nil)
     }
 
-    /// A node may lead before its first periodic read of the credentials. Their absence would then
+    /// A node may lead before its copy of the credentials has caught up. Their absence would then
     /// pass for a mistake of the operator, which callers do not retry.
+    private func awaitsCredentials(isLive: Bool) -> Bool {
+        !directory.credentials.hasCaughtUp && directory.hasProcessor(isLive: isLive)
+    }
+
     func loadCredentials(isLive: Bool) async {
-        guard directory.credentials.version == 0, directory.hasProcessor(isLive: isLive) else {
-            return
-        }
-        await directory.credentials.refresh()
+        let credentials = directory.credentials
+        guard credentials.version == 0 || !credentials.hasCaughtUp,
+            directory.hasProcessor(isLive: isLive)
+        else { return }
+        await credentials.refresh()
     }
 
     private func usableLink(for needs: LinkNeeds) -> String? {

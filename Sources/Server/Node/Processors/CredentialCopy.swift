@@ -11,7 +11,10 @@ package import Primitives
 // notifications go on while that shard has no quorum.
 //
 //   ask      the asker's version, and after a change its book
-//   answer   the peer's book, if it is newer
+//   answer   the peer's book, if it is newer; otherwise empty, or a refusal until it has caught up
+//
+// After a restart of all nodes, the newest book may be only in the shard's log until that has a
+// leader. So a copy has caught up once its node has led the shard, or a peer has answered empty.
 
 /// Keeps the credentials of links at hand.
 package actor CredentialCopy: LoopActor, LinkCredentials {
@@ -37,6 +40,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     private var askedAt: [Key: MonotonicInstant] = [:]
     /// Weak, as the node holds this copy.
     private weak var node: Node?
+    private final var mayBeBehind = true
 
     /// A node that has missed a change has it within so many times the number of its peers.
     private static let interval = Duration.seconds(1)
@@ -53,6 +57,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     }
 
     package nonisolated var version: UInt64 { onLoop { $0.book.version } }
+
+    package final nonisolated var hasCaughtUp: Bool { onLoop { !$0.mayBeBehind } }
 
     package nonisolated func credential(of link: String, merchant: MerchantID?) -> LinkCredential? {
         let key = Key(link: link, merchant: merchant)
@@ -100,7 +106,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
             await readReplica()
             let peers = cluster.version.supports(.processors) ? await cluster.connectedPeers : []
             // After a start, any peer may be the only one that has the book.
-            let asked = book.version == 0 || peers.isEmpty ? peers : [peers[turn % peers.count]]
+            let asksAll = book.version == 0 || mayBeBehind || peers.isEmpty
+            let asked = asksAll ? peers : [peers[turn % peers.count]]
             await exchange(with: asked, offering: false)
             turn += 1
             await loop.sleep(for: Self.interval)
@@ -123,6 +130,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     }
 
     func readReplica() async {
+        let isLeader = replica.host.servingTerm != nil
+        defer { if isLeader { mayBeBehind = false } }
         guard replica.host.isReplica, let stored = await replica.credentialBook() else { return }
         // After a restore, the original's later change replaces one of the same version.
         if stored.version >= book.version, stored != book { use(stored) }
@@ -149,7 +158,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     private func ask(_ peer: MemberID, _ payload: [UInt8], deadline: MonotonicInstant) async {
         let outcome = await cluster.ask(
             peer, of: ClusterNode.credentialGroup, payload, deadline: deadline)
-        if case .answer(let bytes) = outcome { take(try? CredentialBook(encoded: bytes)) }
+        guard case .answer(let bytes) = outcome else { return }
+        if bytes.isEmpty { mayBeBehind = false } else { take(try? CredentialBook(encoded: bytes)) }
     }
 
     private func take(_ other: CredentialBook?) {
@@ -175,7 +185,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         guard let version = try? reader.field(UInt64.self) else { return .overloaded }
         take(try? reader.field(CredentialBook?.self))
         await readReplica()
-        return .answer(book.version > version ? book.encoded : [])
+        if book.version > version { return .answer(book.encoded) }
+        return mayBeBehind ? .overloaded : .answer([])
     }
 }
 
