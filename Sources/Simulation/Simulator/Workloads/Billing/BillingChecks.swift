@@ -67,8 +67,11 @@ struct BillingChecks {
     /// Only a step, or another workload's days, can bring that about.
     func isOwedAgain(_ invoice: Invoice) -> Bool {
         guard !office.isUndisturbed, invoice.paidAt != nil, !isCharged(invoice),
-            let last = payment(of: invoice)?.attempts.last, lapsed.contains(last.trace.reference)
+            let last = payment(of: invoice)?.attempts.last
         else { return false }
+        // The journal has no line for a call that was refused.
+        let isRefused = office.run.scenario.has(.acquirerRefusing) && last.collectible == 0
+        guard isRefused || lapsed.contains(last.trace.reference) else { return false }
         return invoice.receipts.contains { $0.payment == invoice.payment && $0.amount == 0 }
     }
 
@@ -148,9 +151,9 @@ struct BillingChecks {
         guard let earlier = last.finalization?.number else { return last.collection == .none }
         guard earlier.sequence < number.sequence else { return false }
         let (own, other) = (payment(of: invoice), payment(of: last))
-        // The merchant releases a held invoice at any time.
+        // The merchant releases a held invoice at any time, and a stopped card is not sent.
         guard let own, let other, !own.isAdopted, !other.isAdopted,
-            !office.released.contains(last.id),
+            !office.released.contains(last.id), !office.witness.stopped.contains(last.id),
             !hasStops, let first = other.attempts.first
         else { return true }
         return first.created <= own.created
@@ -168,10 +171,18 @@ struct BillingChecks {
             {
                 return "P2 \(invoice.id) was charged, and is owed again"
             }
-        } else if isCharged(invoice) {
-            return "P1 \(invoice.id) was charged, and is \(invoice.status)"
+        } else if let own = charges[invoice.subject], !isUnclaimed(own, by: invoice) {
+            return "P1 \(invoice.id) was charged, and is \(invoice.status): \(own.map(\.story))"
         }
         return nil
+    }
+
+    /// A host's sale that a restore has lost names no invoice, so only an attempt can claim it.
+    private func isUnclaimed(_ sales: [JournaledPayment], by invoice: Invoice) -> Bool {
+        let known = payment(of: invoice)?.attempts.map(\.trace.reference) ?? []
+        return !office.isUndisturbed && invoice.collection == .none
+            && office.run.operations.restoreCount > 0
+            && sales.allSatisfy { $0.kind == nil && !known.contains($0.id) }
     }
 
     /// A good card always pays, also for the periods that a cancellation has found overdue.
@@ -193,11 +204,14 @@ struct BillingChecks {
             : "P3 a fault of the gateway counts for \(invoice.id): \(ends ?? [])"
     }
 
-    /// Whether a step that declines good cards has met this customer.
+    /// Whether a step that declines good cards has met this customer, or has stopped its card by
+    /// the payments of others.
     func wasDeclined(_ customer: CustomerID) -> Bool {
         office.run.scenario.has(.acquirerDeclining)
-            && books.invoices.filter { $0.customer == customer }.compactMap(payment)
-                .flatMap(\.attempts).contains(where: \.wasDeclined)
+            && books.invoices.filter { $0.customer == customer }.contains {
+                office.witness.stopped.contains($0.id)
+                    || payment(of: $0)?.attempts.contains(where: \.wasDeclined) == true
+            }
     }
 
     private var numberFaults: [String] {

@@ -10,6 +10,8 @@ import Primitives
 final class InvoiceWitness: @unchecked Sendable {
     /// The renewals that a merchant's cancellation has made, and left to be collected.
     private(set) var missed: Set<InvoiceID> = []
+    /// The invoices with an attempt that a card's stop or its limit of declines has prevented.
+    private(set) var stopped: Set<InvoiceID> = []
     /// The payments of invoices that have had a step. The reader removes those at rest.
     var busy: Set<PaymentID> = []
     private var invoices: [PaymentID: Invoice] = [:]
@@ -33,6 +35,7 @@ final class InvoiceWitness: @unchecked Sendable {
         }
         for case .recordChanged(.invoice(let one), _) in events {
             if let payment = one.payment { invoices[payment] = one }
+            if [.cardStopped, .limitReached].contains(one.obstacle) { stopped.insert(one.id) }
             if let end = ends[one.subscription], one.status == .draft, one.reason == .cycle,
                 one.period.end.advanced(byMilliseconds: 3_600_000) <= end
             {

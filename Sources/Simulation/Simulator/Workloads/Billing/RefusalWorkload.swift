@@ -56,6 +56,14 @@ final class RefusalWorkload: Workload {
         try live(under: faults[1])
         try payers.recover()
         try office.rest()
+        for _ in 0..<5 where try !office.isUndisturbed && payers.hasUnpaidPage(in: office.readAll())
+        {
+            try run.awaitCalm()
+            // A link may take this long to come back.
+            try run.world.run(for: .seconds(15))
+            try payers.recover()
+            try office.rest()
+        }
         payers.expectLift(after: try Books.read(run))
         try live(under: faults[2], lifting: run.counterparts.hostLink.name)
         if plan.isAimed { try live(under: faults[0]) }

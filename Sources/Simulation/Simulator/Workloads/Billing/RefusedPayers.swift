@@ -30,6 +30,8 @@ final class RefusedPayers {
         var stopEnd = Int64.max
         /// The payment of its oldest invoice that was still collected before its recovery.
         var debt: PaymentID?
+        /// The invoice that it pays on its page.
+        var paidOnPage: InvoiceID?
     }
 
     /// The final decline.
@@ -39,6 +41,8 @@ final class RefusedPayers {
     private(set) var violations: [String] = []
     private let office: BillingOffice
     private var formCount = 0
+    /// The host's last row from before the operator's lift.
+    private var liftRow = Int64.max
     private var payers: [Payer] = []
     private var recoveries: [(path: String, form: String)] = []
 
@@ -143,6 +147,7 @@ final class RefusedPayers {
                 recover(path, "default_payment_method=\(card)")
             case .keptCard, .unkeptCard:
                 guard let owed = bills(of: payer, books).last else { continue }
+                payers[place].paidOnPage = owed.id
                 let url = try office.client.get("/v1/invoices/\(owed.id)")["hosted_invoice_url"]
                 let page = (url?.text ?? "").split(separator: "/").dropFirst(2)
                 let keep = payer.way == .keptCard ? "&keep=1" : ""
@@ -163,7 +168,15 @@ final class RefusedPayers {
         }
     }
 
-    func expectLift(after money: Books) { endStops(of: [.lift, .unkeptCard], after: money) }
+    /// Whether a fault has met each try of a payer on its invoice's page.
+    func hasUnpaidPage(in books: BillingBooks) -> Bool {
+        books.invoices.contains { $0.status == .open && payers.map(\.paidOnPage).contains($0.id) }
+    }
+
+    func expectLift(after money: Books) {
+        endStops(of: [.lift, .unkeptCard], after: money)
+        liftRow = money.snapshot.transactions.map(\.id).max() ?? 0
+    }
 
     private func endStops(of ways: [Way], after money: Books) {
         for place in payers.indices where ways.contains(payers[place].way) {
@@ -214,9 +227,11 @@ final class RefusedPayers {
             return expect(false, payer, "was never declined")
         }
         office.count("card_stopped")
+        // A payer whose new card a restore has lost is left with the lifted one.
+        let end = min(payer.stopEnd, hasLostWork ? liftRow : .max)
         let count = money.snapshot.transactions.count {
             $0.amount == payer.amount && $0.maskedNumber == stop.maskedNumber && stop.id < $0.id
-                && $0.id <= payer.stopEnd
+                && $0.id <= end
         }
         guard count > 0 else { return }
         violations.append(

@@ -1,3 +1,4 @@
+import Chaos
 import Payments
 import Primitives
 import Processors
@@ -102,7 +103,11 @@ struct MoveChecks {
         guard hasEnded == (sold.canceledAt != nil) else {
             return "P1 \(sold.id) " + (hasEnded ? "has ended unasked" : "was canceled, and goes on")
         }
-        guard shop.heardDeleted.contains(sold.id) == hasEnded else {
+        // Only Stripe tells of the end of one that it bills.
+        let isUntold =
+            hasEnded && office.run.scenario.has(.noticesNever)
+            && subscription(sold)?.custody != .own
+        guard shop.heardDeleted.contains(sold.id) == hasEnded || isUntold else {
             return "P4 the shop has " + (hasEnded ? "not heard the" : "heard a false")
                 + " end of \(sold.id)"
         }
