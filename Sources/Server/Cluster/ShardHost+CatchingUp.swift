@@ -81,6 +81,7 @@ extension ShardHost {
         let isComplete = raft.configuration.members.allSatisfy {
             $0 == node.seat.member || connected.contains($0)
         }
-        return retention.isKept(isComplete: isComplete, at: loop.now)
+        // A former replica leads no more, and its members may have been removed since.
+        return retention.isKept(isComplete: isComplete || !isReplica, at: loop.now)
     }
 }
