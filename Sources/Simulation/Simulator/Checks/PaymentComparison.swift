@@ -169,6 +169,14 @@ struct PaymentComparison {
             }
     }
 
+    /// A processor refuses evidence after its deadline, or after a step that the gateway lacks.
+    private func isOfLateEvidence(_ found: ClearingBreak) -> Bool {
+        payment.disputes.contains {
+            found.id == "\(payment.id):evidence-\($0.number)" && !processors.isEmpty
+                && (found.since > $0.evidenceDue || losesNotices || precedesOpening)
+        }
+    }
+
     private var hasUntoldCase: Bool {
         (losesNotices || precedesOpening) && ours.disputeCount > 0
             && theirs.contains { $0.kind == .adyen && $0.count(.dispute) > ours.disputeCount }
@@ -241,7 +249,7 @@ struct PaymentComparison {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
         let rest = breaks.filter { found in
-            !(isUndecided && found.id.contains(":undecided-"))
+            !(isUndecided && found.id.contains(":undecided-")) && !isOfLateEvidence(found)
                 && !withUnnamedCases.contains { found.id.hasSuffix(":dispute-\($0.id)") }
         }
         guard rest.isEmpty else {
