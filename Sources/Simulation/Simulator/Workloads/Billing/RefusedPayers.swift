@@ -195,6 +195,8 @@ final class RefusedPayers {
             func hasNewCard(_ payment: Payment?) -> Bool {
                 payment?.attempts.last?.method.instrument.card?.lastFour == "4242"
             }
+            let known = violations.count
+            defer { if violations.count > known { violations[known] += story(bills, money) } }
             if payer.way == .returnedDebit {
                 let debitCount = office.run.counterparts.processors.flatMap(\.lines)
                     .count { $0.kind == .request && $0.amount == payer.amount }
@@ -219,6 +221,17 @@ final class RefusedPayers {
             expect(status(of: payer, books) == .active, payer, "has paid, and is not active")
             office.count("recovered_after_\(payer.way.rawValue)")
         }
+    }
+
+    private func story(_ bills: [Invoice], _ money: Books) -> String {
+        bills.map { bill in
+            let attempts = money.payments.first { $0.id == bill.payment }?.attempts.map {
+                "\($0.method.instrument.card?.lastFour ?? "debit") "
+                    + ($0.failure?.reason.declineCode ?? "ok")
+            }
+            let obstacle = bill.obstacle.map { " (\($0))" } ?? ""
+            return "; \(bill.id) is \(bill.status.name)\(obstacle) after \(attempts ?? [])"
+        }.joined()
     }
 
     /// The host has no request with a card between its final decline and the end of the stop.
