@@ -100,6 +100,9 @@ final class Operations {
     func attend(_ books: Books) throws -> [String] {
         guard restoreCount > 0 else { return [] }
         let open = try doubts()
+        for one in books.compared where one.payment.hasUnfinishedWork || !one.breaks.isEmpty {
+            run.world.note("open windows \(open): \(one.payment.id) \(one.story)")
+        }
         try staff.attendToWindows(open)
         return try staff.endBreaks().map { "P3 no end of a restore's breaks: \($0)" }
             + open.map { "P3 the window at \($0) stays open" }
