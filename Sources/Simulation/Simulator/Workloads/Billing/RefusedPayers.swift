@@ -218,6 +218,9 @@ final class RefusedPayers {
                 expect(count == wanted, payer, "has \(count) sales with a card not kept")
             }
             guard bills.last?.paidAt != nil else { continue }
+            for sale in sales where sale.attempts.last?.presence.keepsCard == true {
+                if case .withdrawn? = sale.effects.last?.state { office.count("card_kept_by_file") }
+            }
             expect(status(of: payer, books) == .active, payer, "has paid, and is not active")
             office.count("recovered_after_\(payer.way.rawValue)")
         }
