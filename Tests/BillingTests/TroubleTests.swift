@@ -371,18 +371,16 @@ struct TroubleTests {
         #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
     }
 
-    @Test("an adopted payment that was credited during an attempt pays only in place of its credit")
+    @Test("an adopted payment ends the attempt that was its duplicate")
     func adoptedDuringAttempt() throws {
         let id = try world.draft(1000)
         try world.finalize(id)
         let payment = PaymentID(stem: world.stem())
         try world.report(.pending, of: id)
         try world.give(.adopt(id, payment, amount: 1000))
-        #expect(world.billing.balance == -1000 && world[id].status == .open)
-        try world.report(.failed(isFinal: false, needsAuthentication: false), of: id)
-        try world.give(.adopt(id, payment, amount: 1000))
+        try world.report(.canceled, of: id)
         #expect(world[id].amountPaid == 1000 && world[id].amountOverpaid == 0)
-        #expect(world.billing.balance == 0)
+        #expect(world.billing.balance == 0 && world[id].collection == .none)
     }
 
     @Test("the invoices and payments of one night sort as their subscriptions do")

@@ -20,6 +20,8 @@ struct RestoredInvoice {
         }
     }
 
+    /// The invoice's own payment must have no attempt under way. The invoice is still running in
+    /// the entry that cancels that payment as a duplicate.
     func adopt(
         _ payment: PaymentID, of amount: Int64, for invoice: inout Invoice
     ) throws(BillingStop) {
@@ -31,10 +33,8 @@ struct RestoredInvoice {
         }
         let own = invoice.payment
         if case .paid(_, false) = invoice.status, own == payment { return }
-        // An attempt of its own payment that is running may bring the money once more.
-        guard invoice.takesMoney, own == payment || !invoice.isRunning else {
-            return settling.credit(amount, of: payment, for: &invoice)
-        }
+        guard invoice.takesMoney else { return settling.credit(amount, of: payment, for: &invoice) }
+        // Release 0.4.0 has credited it to the customer if the invoice was running.
         settling.withdrawCredit(of: payment, for: &invoice)
         invoice.finalization?.payment = payment
         try TentativeInvoice(work: work).confirm(&invoice)

@@ -84,6 +84,7 @@ struct LostSales {
         for (id, since) in unclaimed.sorted(by: { $0.key.stem < $1.key.stem }) {
             guard breaks.count < pageSize else { break }
             guard let payment = await shard.replica.payment(id), payment.isUnclaimed,
+                await !InvoicePayment(shard).isTaken(payment),
                 await shard.replica.clearingBreak(id.unclaimedBreak) == nil
             else {
                 unclaimed[id] = nil

@@ -99,6 +99,12 @@ struct InvoicePayment {
         return (input, invoice)
     }
 
+    /// Whether an invoice has taken its money.
+    func isTaken(_ payment: Payment) async -> Bool {
+        guard let id = await invoiceID(of: payment) else { return false }
+        return (await shard.replica.stored(id.stem) as Invoice?)?.payment == payment.id
+    }
+
     /// A stand-in that has paid in an entry of the invoice's own payment does not name the invoice.
     private func invoiceID(of payment: Payment) async -> InvoiceID? {
         if let id = payment.terms.details.invoice { return id }
