@@ -371,12 +371,23 @@ struct TroubleTests {
         #expect(world.payments[id]?.state == (isDraft ? nil : .canceled))
     }
 
-    @Test("an adopted payment ends the attempt that was its duplicate")
-    func adoptedDuringAttempt() throws {
+    @Test("an adopted payment ends the attempt that was its duplicate", arguments: [false, true])
+    func adoptedDuringAttempt(wasCredited: Bool) throws {
         let id = try world.draft(1000)
         try world.finalize(id)
         let payment = PaymentID(stem: world.stem())
         try world.report(.pending, of: id)
+        if wasCredited {
+            // As release 0.4.0 has left it.
+            var running = world[id]
+            running.status = .void(at: world.now)
+            world.rows[RecordID(.invoice, id.stem)] = .invoice(running)
+            try world.give(.adopt(id, payment, amount: 1000))
+            running = world[id]
+            running.status = .open
+            world.rows[RecordID(.invoice, id.stem)] = .invoice(running)
+            #expect(world.billing.balance == -1000)
+        }
         try world.give(.adopt(id, payment, amount: 1000))
         try world.report(.canceled, of: id)
         #expect(world[id].amountPaid == 1000 && world[id].amountOverpaid == 0)

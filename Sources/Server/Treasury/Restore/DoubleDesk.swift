@@ -187,6 +187,14 @@ struct DoubleDesk {
         if let other = await renewal(of: lost), other.id != own.id, other.payment == lost.id {
             return true
         }
+        // A stand-in may not name its invoice, but its reference names that one's payment.
+        let key = AggregateKey.backup(WatchedCharge(lost, .lost).id, in: shard.group)
+        if case .backup(.charge(let row))? = await replica.fetch(key), let id = row.namesake,
+            let namesake = await replica.payment(id), lost.standsIn(for: namesake),
+            let other = await renewal(of: namesake), other.id != own.id
+        {
+            return true
+        }
         guard let end = shard.window.newest(isLive: twin.isLive)?.end else { return false }
         return own.period.end >= end.advanced(byMilliseconds: Doubt.marginMilliseconds)
     }
