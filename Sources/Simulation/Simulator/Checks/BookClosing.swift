@@ -37,7 +37,9 @@ struct BookClosing {
         while true {
             let (books, stuck) = try messages.rest()
             guard stuck.isEmpty else { return (books, stuck, staff.counts) }
-            let open = try run.attend(books) + staff.endPayoutBreaks(in: books)
+            let open =
+                try run.attend(books) + staff.endPayoutBreaks(in: books)
+                + staff.failOrdersWithoutKeys(in: books)
             let found = round == 0 ? [] : try MoneyChecks(books, run).violations()
             if round > 0 && open.isEmpty && found.isEmpty || round == Self.roundCountMax {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)

@@ -99,6 +99,7 @@ struct MessageWait {
         // After a host's cut-over, its file decides a sale without an answer.
         let hasFiles = run.calendar.today > CivilDay(one.payment.created)
         return one.isRestored || one.losesNotices || one.awaitsStripesKey
+            || staff.orderWithoutKey(of: one) != nil
             || one.theirs.contains(where: \.hasOwnActs)
             || one.payment.attempts.contains { $0.isRegional || $0.arrangement == nil && hasFiles }
     }

@@ -237,6 +237,20 @@ struct PaymentComparison {
         }
     }
 
+    /// An order that Adyen has not answered within its key's life. It is not repeated, as it could
+    /// act twice: a report or an operator ends it.
+    func orderWithoutKey(at now: Timestamp) -> Effect? {
+        guard let effect = payment.nextEffect, effect.state == .open,
+            processors.contains(where: { $0.kind == .adyen && $0.link.name == effect.trace.link }),
+            let life = WorldProcessor.connector(of: .adyen)?.abilities.keyLifetime,
+            effect.trace.transmittedAt.advanced(byMilliseconds: life.wholeMilliseconds) <= now
+        else { return nil }
+        return switch effect.kind {
+        case .capture, .refund: effect
+        case .reversal, .partialReversal: nil
+        }
+    }
+
     var difference: String? {
         ours == journaled || mayDiffer
             ? nil : "P2 \(payment.id) has \(ours), and its counterpart \(journaled)"

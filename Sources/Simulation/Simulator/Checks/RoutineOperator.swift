@@ -1,6 +1,8 @@
 import Clearing
+import Connectors
 import Node
 import Payments
+import Primitives
 import Processors
 import Treasury
 
@@ -39,6 +41,35 @@ final class RoutineOperator {
             else { return false }
             return try resend(found.id, as: "resent_order_failed")
         }.map(\.summary)
+    }
+
+    func orderWithoutKey(of one: PaymentComparison) -> Effect? {
+        one.orderWithoutKey(at: one.payment.isLive ? run.calendar.wallNow : run.calendar.now)
+    }
+
+    /// Fails such a refund if Adyen lacks it, and such a capture once its hold has expired. After a
+    /// restore, `RestoreOperator` does. Returns the breaks that it has ended.
+    func failOrdersWithoutKeys(in books: Books) throws -> [String] {
+        try books.compared.compactMap { one in
+            guard !one.isRestored, let effect = orderWithoutKey(of: one),
+                let id = one.payment.waits.first(where: {
+                    $0.breakID != nil && $0.since == effect.trace.transmittedAt
+                })?.breakID, one.breaks.contains(where: { $0.id == id })
+            else { return nil }
+            let lines = one.theirs.filter { $0.link == effect.trace.link }.flatMap(\.lines)
+            var isUnmade = !lines.contains {
+                ProcessorReference($0.reference)?.sequence == effect.trace.sequence
+            }
+            if case .capture = effect.kind {
+                isUnmade = isUnmade && lines.contains { $0.kind == .expiry || $0.kind == .cancel }
+            }
+            guard isUnmade else { return nil }
+            _ = try run.desk.operate {
+                [.break(try await MoneyOperations($0).end(id, .fail, note: "they have none"))]
+            }
+            counts["order_outlived_key", default: 0] += 1
+            return id
+        }
     }
 
     private func resend(_ id: String, as name: String) throws -> Bool {
