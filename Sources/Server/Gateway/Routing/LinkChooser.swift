@@ -167,10 +167,10 @@ package struct LinkChooser {
         !directory.credentials.hasCaughtUp && directory.hasProcessor(isLive: isLive)
     }
 
-    func loadCredentials(isLive: Bool) async {
+    func loadCredentials(for needs: LinkNeeds) async {
         let credentials = directory.credentials
         guard credentials.version == 0 || !credentials.hasCaughtUp,
-            directory.hasProcessor(isLive: isLive)
+            directory.hasProcessor(isLive: needs.isLive), usableLink(for: needs) == nil
         else { return }
         await credentials.refresh()
     }

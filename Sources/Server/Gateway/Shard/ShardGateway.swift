@@ -534,7 +534,7 @@ package actor ShardGateway: LoopActor {
     /// Waits while it is unknown whether a link can be used, as during a change of owner. True when
     /// a new attempt is worthwhile.
     package func untilLinkIsUsable(for needs: LinkNeeds, deadline: MonotonicInstant) async -> Bool {
-        await routing.loadCredentials(isLive: needs.isLive)
+        await routing.loadCredentials(for: needs)
         while loop.now < deadline, !isOver {
             if let links = routing.links {
                 return await links.untilUsable(for: needs, deadline: deadline) {
