@@ -53,8 +53,10 @@ struct BillingChecks {
             if let first, first.customer != invoice.customer {
                 strays.append("P2 \(invoice.id) has taken the charge of \(first.id)")
             }
-            // The operator refunds each charge that a break names as a double.
-            if office.isUndisturbed, charge.refunded > 0 {
+            // The operator refunds each charge that a break names as a double. Only a host's sale
+            // may look like one, as it names no invoice.
+            let isNamed = charge.kind != nil && !charge.hasOwnActs
+            if office.isUndisturbed || isNamed, charge.refunded > 0 {
                 strays.append("P2 the charge of \(invoice.id) was refunded: \(charge.story)")
             }
             charges[invoice.subject, default: []].append(charge)
