@@ -88,6 +88,8 @@ final class SanctionsWatch: @unchecked Sendable {
                 .sanctions, after: .rollBack(from: missing, at: $0.now))
             return []
         }
+        // A copy's payouts also wait for its window, which only the books' closing ends.
+        guard run.operations.restoreCount == 0 else { return found }
         try desk.wait("the held payouts") { try shop.list("/v1/payouts", "status=pending").isEmpty }
         return found
     }
