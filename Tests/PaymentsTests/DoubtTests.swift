@@ -68,6 +68,38 @@ struct DoubtTests {
         #expect(try Self.waits(.capture(amount: nil), on: .authorized, hours: 6 * 24))
     }
 
+    @Test("the key of an order that has waited ages from its release") func keys() throws {
+        func hour(_ count: Int64) -> Timestamp {
+            Self.opening.advanced(byMilliseconds: count * Self.hour)
+        }
+        func start(_ command: PaymentCommand, _ walk: Walk, _ doubt: Doubt, at: Int64 = 0) throws
+            -> Timestamp
+        {
+            var walk = walk
+            walk.now = hour(at)
+            let payment = walk.after(command).payment
+            return WindowOfDoubt([doubt]).earliestSending(
+                of: try #require(payment.nextEffect), of: payment)
+        }
+        var walk = Walk()
+        walk.arrangement = Arrangement()
+        let held = walk.after(
+            .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval))
+        var closed = Self.doubt()
+        closed.closer = .records
+        #expect(try start(.capture(amount: nil), held, closed) == hour(0))
+        closed.closedAt = hour(200)
+        var reader = ByteReader(closed.encoded)
+        #expect(try Doubt(from: &reader) == closed)
+        #expect(try start(Self.refund, .paid, closed) == hour(200))
+        #expect(try start(Self.refund, .paid, closed, at: 300) == hour(300))
+        // The original may have sent this one.
+        #expect(try start(Self.refund, .paid, closed, at: -1) < hour(0))
+        for doubt in [closed, Self.doubt()] {
+            #expect((hour(142)..<hour(144)).contains(try start(.capture(amount: nil), held, doubt)))
+        }
+    }
+
     @Test("the reversal of a hold that has expired waits at a host") func expiredHold() throws {
         #expect(try Self.waits(.expire, on: .authorized, hours: 8 * 24))
         let isArchived = Self.doubt(hasAllAttempts: true)

@@ -125,6 +125,9 @@ struct WindowKeeper {
         defer { treasury.leaveLane() }
         guard var doubt = shard.window[source], doubt.isOpen else { return true }
         doubt.closer = closer
+        if shard.host.clusterVersion.supports(.adoptionFacts) {
+            doubt.closedAt = shard.clock.now(isLive: doubt.isLive)
+        }
         guard await shard.proposeCertainly([.backup(.doubt(doubt))]) else { return false }
         await treasury.wake()
         return true

@@ -47,6 +47,8 @@ public struct Doubt: Hashable, Sendable {
     public private(set) var hasAllAttempts: Bool
     /// Nil while it is open.
     public var closer: Closer?
+    /// By the clock of the mode. Nil also if it closed at the opening, or before version 26.
+    public var closedAt: Timestamp?
 
     /// A request's time in an acquirer's queues, and the difference of clocks.
     public static let marginMilliseconds: Int64 = 600_000
@@ -202,6 +204,20 @@ public struct WindowOfDoubt: Hashable, Sendable {
         return doubts["\(BookSource(link: effect.trace.link, merchant: merchant))"]
     }
 
+    /// The earliest time at which a processor can have seen an effect's idempotency key. A window
+    /// may hold an effect for longer than a key lives.
+    public func earliestSending(of effect: Effect, of payment: Payment) -> Timestamp {
+        let ordered = effect.trace.transmittedAt
+        guard var doubt = doubt(about: effect, of: payment), ordered >= doubt.end,
+            doubt.isOpen || doubt.closedAt != nil
+        else { return ordered }
+        doubt.closer = nil
+        guard WindowOfDoubt([doubt]).holds(effect, of: payment, at: ordered) else { return ordered }
+        var releases = [doubt.closedAt]
+        if case .capture = effect.kind { releases.append(payment.attempts.last?.lastDayOfHold) }
+        return max(ordered, releases.compactMap(\.self).min() ?? ordered)
+    }
+
     /// Whether an open effect must not be sent yet. Those from before the opening go: the
     /// counterpart recognizes their traces.
     ///
@@ -216,8 +232,7 @@ public struct WindowOfDoubt: Hashable, Sendable {
         case .capture:
             guard attempt.capture != .automatic, !doubt.hasAllAttempts else { return false }
             // A processor never pays more than the hold, and nothing once that has ended.
-            let lastDay = attempt.hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
-            return attempt.arrangement == nil || now < lastDay ?? now
+            return attempt.arrangement == nil || now < attempt.lastDayOfHold ?? now
         case .reversal(let request):
             // At a host it could undo a lost capture, and an expired hold needs no haste.
             if let hold = attempt.hold, hold.expires <= effect.trace.transmittedAt {
@@ -234,11 +249,18 @@ public struct WindowOfDoubt: Hashable, Sendable {
     }
 }
 
+extension Attempt {
+    fileprivate var lastDayOfHold: Timestamp? {
+        hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
+    }
+}
+
 extension Doubt: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(source, kind, isBank, isLive)
         writer.fields(from, until, end, firstEnd)
         if oldestEnd != firstEnd { writer.fields(2, oldestEnd) }
+        if let closedAt { writer.fields(3, closedAt) }
         writer.fields(hasAllAttempts, closer)
     }
 
@@ -254,6 +276,7 @@ extension Doubt: BinaryCodable {
         oldestEnd = firstEnd
         var tag = try reader.readByte()
         if tag == 2 { (oldestEnd, tag) = (try reader.field(), try reader.readByte()) }
+        if tag == 3 { (closedAt, tag) = (try reader.field() as Timestamp, try reader.readByte()) }
         guard tag <= 1 else { throw .invalid(what: "doubt", offset: reader.offset - 1) }
         hasAllAttempts = tag == 1
         closer = try reader.field()

@@ -369,7 +369,9 @@ extension TransactionActor {
         guard shard.traces.maySend(effect, of: payment),
             let operation = LinkOperation(effect, of: payment, isRepeat: isRepeat)
         else { return nil }
-        let input = await deliver(operation, reversing: effect.reversedRequest) {
+        let keySince = shard.window.earliestSending(of: effect, of: payment)
+        let input = await deliver(operation, reversing: effect.reversedRequest, keySince: keySince)
+        {
             $0.input(for: effect, $1)
         }
         if input == nil, !sentEffects.contains(operation.trace.sequence),
@@ -381,13 +383,14 @@ extension TransactionActor {
     }
 
     /// Sends a message that is repeated until its reading gives an input.
+    /// - Parameter keySince: the earliest use of its idempotency key; nil for its order's time.
     private func deliver(
-        _ given: LinkOperation, reversing request: AcquirerRequest?,
+        _ given: LinkOperation, reversing request: AcquirerRequest?, keySince: Timestamp? = nil,
         input: (Reading, LinkOperation) -> PaymentInput?
     ) async -> PaymentInput? {
         let (link, sequence) = (given.trace.link, given.trace.sequence)
         guard retries.pace.isDue(sequence, at: loop.now) else { return nil }
-        let result = await sendOnce(given, reversing: request, input: input)
+        let result = await sendOnce(given, reversing: request, keySince: keySince, input: input)
         // A link that is down gets no calls, and has its own alert.
         let hasFailed = result == nil && shard.routing.links?.isUp(link) == true
         if retries.pace.tried(sequence, at: loop.now, hasFailed: hasFailed) {
@@ -397,7 +400,7 @@ extension TransactionActor {
     }
 
     private func sendOnce(
-        _ given: LinkOperation, reversing request: AcquirerRequest?,
+        _ given: LinkOperation, reversing request: AcquirerRequest?, keySince: Timestamp?,
         input: (Reading, LinkOperation) -> PaymentInput?
     ) async -> PaymentInput? {
         var operation = given
@@ -412,9 +415,9 @@ extension TransactionActor {
         let connector = links.connector(of: link)
         if isRepeat, let lifetime = connector.abilities.keyLifetime {
             let now = shard.clock.now(isLive: operation.isLive)
+            let since = keySince ?? operation.trace.transmittedAt
             operation.isKeyExpired =
-                .milliseconds(now.milliseconds - operation.trace.transmittedAt.milliseconds)
-                >= lifetime
+                .milliseconds(now.milliseconds - since.milliseconds) >= lifetime
         }
         var mayRefund = false
         if let count = connector.abilities.refundQuietPeriodCount, operation.kind == .refund {
