@@ -136,6 +136,9 @@ extension Payment {
             case .reversed(.timedOut), .reversed(.connectionLost), .reversed(.mismatchedAnswer):
                 hasAttemptsLeft
             case .reversed(.abandoned): hasAttemptsLeft && !attempts[number].wasChallenged
+            // Its hold has lapsed unseen: an issuer's decline has a code. It then ends by its age.
+            case .declined(let decline) where decline == Decline(reason: .generic):
+                deferral.map { $0.expires <= now } ?? false
             case .declined(let decline): hasAttemptsLeft && decline.isTransient
             case .reversed(.blocked), .pending, .accepted, .reversing, .authorized, .captured,
                 .voided:
