@@ -71,6 +71,15 @@ extension ConfirmationContext {
         }
     }
 
+    @Test("a sale whose hold has lapsed before its answer is expired, and not declined")
+    func lapsed() {
+        var walk = sent
+        walk.now = Fixture.start.advanced(byMilliseconds: 9 * 86_400_000)
+        walk = walk.after(
+            .answered(Self.first, .declined(Decline(reason: .generic))), .sendDeferred, .expire)
+        #expect(walk.payment.status == .requiresPaymentMethod(lastFailure: .deferral(.expired)))
+    }
+
     @Test("nothing is sent while an earlier attempt may hold money")
     func held() {
         let lost = sent.after(.unanswered(Self.first, .timedOut), .sendDeferred)
