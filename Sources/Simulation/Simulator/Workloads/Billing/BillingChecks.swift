@@ -14,6 +14,8 @@ struct BillingChecks {
     private(set) var charges: [String: [JournaledPayment]] = [:]
     /// The attempts whose hold has expired or whose capture has failed at a processor.
     private var lapsed: Set<String?> = []
+    /// The attempts of the adopted payments that a break has named.
+    private var reported: Set<String> = []
     private(set) var strays: [String] = []
     /// Whether cards were stopped, so that invoices are tried late or never.
     var hasStops = false
@@ -38,6 +40,9 @@ struct BillingChecks {
             for reference in payment.attempts.map(\.trace.reference) {
                 own[reference] = invoice
                 if isOwn { owed.insert(reference) }
+                if payment.isAdopted, office.witness.reported.contains("\(payment.id)") {
+                    reported.insert(reference)
+                }
             }
         }
         for one in money.journaled where one.count(.expiry) + one.count(.captureFailed) > 0 {
@@ -183,8 +188,9 @@ struct BillingChecks {
     private func isUnclaimed(_ sales: [JournaledPayment], by invoice: Invoice) -> Bool {
         let known = payment(of: invoice)?.attempts.map(\.trace.reference) ?? []
         return !office.isUndisturbed && invoice.collection == .none
-            && office.run.operations.restoreCount > 0
-            && sales.allSatisfy { $0.kind == nil && !known.contains($0.id) }
+            && sales.allSatisfy {
+                $0.kind == nil && !known.contains($0.id) && reported.contains($0.id)
+            }
     }
 
     /// A good card always pays, also for the periods that a cancellation has found overdue.

@@ -1,3 +1,4 @@
+import Clearing
 import Environment
 import Gateway
 import Node
@@ -12,6 +13,8 @@ final class InvoiceWitness: @unchecked Sendable {
     private(set) var missed: Set<InvoiceID> = []
     /// The invoices with an attempt that a card's stop or its limit of declines has prevented.
     private(set) var stopped: Set<InvoiceID> = []
+    /// The subjects of all breaks, also of those that the operator has ended.
+    private(set) var reported: Set<String> = []
     /// The payments of invoices that have had a step. The reader removes those at rest.
     var busy: Set<PaymentID> = []
     private var invoices: [PaymentID: Invoice] = [:]
@@ -27,6 +30,9 @@ final class InvoiceWitness: @unchecked Sendable {
     }
 
     fileprivate func follow(_ events: [ShardEvent]) {
+        for case .stored(let rows) in events {
+            for case .break(let found) in rows { reported.insert(found.subject) }
+        }
         var ends: [SubscriptionID?: Timestamp] = [:]
         for case .recordChanged(.subscription(let one), _) in events
         where one.cancellationDetails.reason == "cancellation_requested" && one.cancellation == nil
