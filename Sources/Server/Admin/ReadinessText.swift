@@ -21,7 +21,8 @@ package enum ReadinessText {
         case .behind(let groups): "still catching up: \(list(groups))"
         case .vaultUnavailable(let error): "\(noVault): \(error)"
         case .closed: closed
-        case .onProbation: "was cut off from its peers: waiting for the network to stay up"
+        case .onProbation:
+            "was cut off from its peers, or loses packets: waiting for the network to stay up"
         case .awaitsFounder(let name):
             "waiting for \(name): the first start after a restore needs every node"
         case .keysUnconfirmed: "waiting for the keyring of a peer"

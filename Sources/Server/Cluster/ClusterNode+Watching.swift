@@ -20,11 +20,6 @@ extension ClusterNode {
         onLoop { $0.wasCutOff || $0.pace.network.isOn }
     }
 
-    var pace: PaceWatch {
-        get { gossip?.onLoop { $0.pace } ?? PaceWatch() }
-        set { gossip?.onLoop { $0.pace = newValue } }
-    }
-
     var wasCutOff: Bool { probation.isOn && version.supports(.healing) }
 
     /// Whether a node's disk or network is much slower than those of its peers. Loop only.

@@ -334,6 +334,7 @@ public actor ClusterNode: LoopActor {
     package var isClosed = false
     /// Whether this node and the partners that it hears are a majority of them.
     package internal(set) var hearsMajority = true
+    var pace = PaceWatch()
 
     // MARK: Services for groups
 

@@ -19,7 +19,6 @@ actor NodeGossip: LoopActor {
     private var isPerforming = false
     private var timer: (any LoopTimer)?
     private var load: UInt8 = 0
-    var pace = PaceWatch()
     /// The partners' loads by their reports, while SWIM rests.
     private var reported: [(member: MemberID, load: Int)]?
 

@@ -26,7 +26,7 @@ public enum UnreadyReason: Hashable, Sendable {
     /// The cluster was restored, and is not open yet.
     case closed
     case awaitsFounder(String)
-    /// It was cut off a moment ago, and the other nodes can do its work.
+    /// It was cut off a moment ago or loses packets, and the other nodes can do its work.
     case onProbation
 
     /// Whether an orderly transfer of a leadership causes it for a moment.
