@@ -183,6 +183,19 @@ import Testing
         #expect(world.invoices.count { $0.status == .draft } == 1)
     }
 
+    @Test("an overdue renewal is collected however far it has come", arguments: 0...2)
+    func canceledBeforeFirstAttempt(stepCount: Int) throws {
+        let world = World()
+        let id = try world.subscribe(world.price(1000))
+        try world.advance(days: 29)
+        world.now = date("2026-05-03")
+        if stepCount > 0 { try world.step(RecordID(.subscription, id.stem)) }
+        if stepCount > 1 { try world.step(RecordID(.invoice, world.last.id.stem)) }
+        try world.cancel(id)
+        try world.advance(hours: 1)
+        #expect(world.invoices.map(\.status.name) == ["paid", "paid"])
+    }
+
     @Test("a cancellation behind more periods than fit one entry ends it once they are billed")
     func canceledFarBehind() throws {
         let move = try MovingWorld()

@@ -18,6 +18,12 @@ struct SubscriptionEnding {
         func isOverdue(_ invoice: Invoice) -> Bool {
             guard invoice.precedesNextPeriod else { return false }
             if case .finalizes(let time) = invoice.collection { return time <= work.now }
+            // Its first attempt waits for a link, or for the records after a restore.
+            if case .scheduled(let time) = invoice.collection, !invoice.isAttempted,
+                max(time, invoice.period.end.adding(hours: 1)) <= work.now
+            {
+                return true
+            }
             return found.period != stored.period
         }
         var subscription = found

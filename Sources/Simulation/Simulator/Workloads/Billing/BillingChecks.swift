@@ -109,7 +109,7 @@ struct BillingChecks {
         let interrupted = payments.values.filter {
             $0.statusName == .succeeded && $0.attempts.count > 1
         }
-        let missed = books.invoices.filter { office.witness.missed.contains($0.id) }
+        let missed = books.invoices.filter(office.witness.wasMissed)
         let behind = Dictionary(grouping: missed, by: \.subscription).filter { $0.value.count > 1 }
         return behind.map { _ in "canceled_behind" }
             + books.invoices.compactMap { $0.billedPeriod == nil ? nil : "period" }
@@ -203,7 +203,7 @@ struct BillingChecks {
             let period = invoice.billedPeriod
         else { return nil }
         let ends = payment(of: invoice)?.attempts.map { $0.failure?.reason.declineCode ?? "-" }
-        let isOwed = subscription.status.ended == nil || office.witness.missed.contains(invoice.id)
+        let isOwed = subscription.status.ended == nil || office.witness.wasMissed(invoice)
         let isOld = period.start.advanced(byMilliseconds: Self.recentMilliseconds) < now
         let isLate = invoice.paidAt == nil && isOld && isOwed
         guard invoice.attemptCount > 1 || isLate, !wasDeclined(invoice.customer) else { return nil }

@@ -10,7 +10,7 @@ import Primitives
 // Proof: a world and all its loops run on one thread.
 final class InvoiceWitness: @unchecked Sendable {
     /// The renewals that a merchant's cancellation has made, and left to be collected.
-    private(set) var missed: Set<InvoiceID> = []
+    private var missed: [SubscriptionID?: Set<InvoiceID>] = [:]
     /// The invoices with an attempt that a card's stop or its limit of declines has prevented.
     private(set) var stopped: Set<InvoiceID> = []
     /// The subjects of all breaks, also of those that the operator has ended.
@@ -29,9 +29,17 @@ final class InvoiceWitness: @unchecked Sendable {
         }
     }
 
+    func wasMissed(_ invoice: Invoice) -> Bool {
+        missed[invoice.subscription]?.contains(invoice.id) == true
+    }
+
     fileprivate func follow(_ events: [ShardEvent]) {
         for case .stored(let rows) in events {
             for case .break(let found) in rows { reported.insert(found.subject) }
+        }
+        // A second end follows one that a restore has lost.
+        for case .recordChanged(.subscription(let one), .subscriptionDeleted?) in events {
+            missed[one.id] = nil
         }
         var ends: [SubscriptionID?: Timestamp] = [:]
         for case .recordChanged(.subscription(let one), _) in events
@@ -45,7 +53,7 @@ final class InvoiceWitness: @unchecked Sendable {
             if let end = ends[one.subscription], one.status == .draft, one.reason == .cycle,
                 one.period.end.advanced(byMilliseconds: 3_600_000) <= end
             {
-                missed.insert(one.id)
+                missed[one.subscription, default: []].insert(one.id)
             }
         }
         for case .payment(let scope, _, let steps) in events
