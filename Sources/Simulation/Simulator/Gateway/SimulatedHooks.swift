@@ -87,9 +87,11 @@ final class SimulatedHooks: @unchecked Sendable {
             troubledCount += 1
             return trouble == .hanging ? .silence : .answer(after: .milliseconds(5), status: 500)
         }
+        // A customer's billing events come one at a time, and months of renewals make thousands.
+        if isHealed { return .answer(after: .milliseconds(5), status: 200) }
         var chance = SeededRandom(seed: seed &+ number &* 31 &+ UInt64(tries))
         let pause = Duration.milliseconds(Int64.random(in: 5...400, using: &chance))
-        guard tries < failureCountMax, !isHealed else { return .answer(after: pause, status: 200) }
+        guard tries < failureCountMax else { return .answer(after: pause, status: 200) }
         if chance.chance(1, in: 12) { return .silence }
         return .answer(after: pause, status: chance.chance(1, in: 8) ? 500 : 200)
     }
