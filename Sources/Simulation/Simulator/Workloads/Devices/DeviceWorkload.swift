@@ -136,8 +136,10 @@ final class DeviceWorkload: Workload {
             $0.payment.merchant == merchant && $0.payment.offline?.device != nil
                 && $0.payment.terms.amount.minorUnits == sale.amount
         }
-        if own?.causes.contains(.failedCapture) == true, run.scenario.has(.acquirerRefusing) {
-            return true
+        if let own, own.causes.contains(.failedCapture) {
+            // A jump of days between the approval and the capture ends the hold.
+            let hasLapsed = haveClocksJumped && own.theirs.last?.count(.expiry) ?? 0 > 0
+            if hasLapsed || run.scenario.has(.acquirerRefusing) { return true }
         }
         // A sale has five attempts, which only faults that do not end with time can use up.
         let persists = run.scenario.steps.contains { $0.isPermanent || $0.count != nil }
