@@ -2,6 +2,7 @@ import Chaos
 import Clearing
 import Payments
 import Primitives
+import Processors
 
 /// A merchant's devices, each of which sells once a second. Each sale must have one payment,
 /// however often it is uploaded.
