@@ -89,6 +89,13 @@ struct BillingBooks: Sendable {
         return node.router.shards.shard(of: slot).host === shard.host ? books : nil
     }
 
+    var hasDueAttempt: Bool {
+        invoices.contains {
+            if case .scheduled(let due) = $0.collection { return due <= time }
+            return $0.collection == .requested(.automatic)
+        }
+    }
+
     /// Something that is under way or due; nil at rest.
     ///
     /// - Parameter isInDoubt: whether invoices may wait for a restore's window of doubt.

@@ -23,9 +23,12 @@ final class BillingOffice {
     private(set) var counts: [String: Int] = [:]
     /// The restores whose windows of doubt have closed.
     var settledCount = 0
+    private var reopeningCount = 0
 
     /// An invoice waits for a restore's records for two weeks, and is then held.
     private static let doubtDayCountMax = 20
+    /// An invoice that waits more often than this is stuck.
+    private static let reopeningCountMax = 3
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.run, client, witness) = (run, run.client(for: plan), InvoiceWitness(run))
@@ -86,6 +89,7 @@ final class BillingOffice {
             let books = try BillingBooks.read(polled, run)
             witness.busy.formUnion(books.working)
             defer { last = books }
+            if run.gateway.calmTime > end + .seconds(30), books.hasDueAttempt { reopenWindow() }
             open = books.unfinished(isInDoubt: isInDoubt) ?? obstacle(books)
             // A jump of days would let a hold expire under its capture. After other faults than
             // the workload's own, only a day's records may end a payment's work.
@@ -135,6 +139,15 @@ final class BillingOffice {
         }
     }
 
+    /// An old invoice's attempt may meet another's unclaimed sale long after the window. It then
+    /// waits for ten minutes, and is held.
+    private func reopenWindow() {
+        guard !isUndisturbed, !isInDoubt, settledCount > 0, run.counterparts.hasHost,
+            reopeningCount < Self.reopeningCountMax
+        else { return }
+        (settledCount, reopeningCount) = (0, reopeningCount + 1)
+    }
+
     /// A held invoice that is paid after all looks like the double of each unclaimed sale with its
     /// amount. The merchant has compared them, and tells the operator to refund none.
     private func clearReleased(in money: Books) throws {
@@ -170,7 +183,10 @@ final class BillingOffice {
         var books = try readAll(with: kinds)
         var open: String? { books.unfinished(isInDoubt: false) }
         try run.desk.wait("the last renewals", why: { open ?? "" }) {
-            guard open != nil else { return true }
+            if books.invoices.contains(where: { $0.collection == .held }) { reopenWindow() }
+            let isReopened = reopeningCount > 0 && isInDoubt
+            guard open != nil || isReopened else { return true }
+            if isReopened { try closeWindow() }
             try rest()
             books = try readAll(with: kinds)
             return open == nil

@@ -83,6 +83,14 @@ final class MoveWorkload: Workload, @unchecked Sendable {
             && !run.scenario.load.workloads.contains { $0.isAimed && $0 != plan }
     }
 
+    /// Below version 26 a retry does not follow its key, nor the gateway a change at Stripe.
+    private var isUpgraded: Bool {
+        !run.scenario.has(.upgrade)
+            || run.gateway.nodes.allSatisfy {
+                $0.topology?.version.supports(.adoptionFacts) == true
+            }
+    }
+
     func open() throws {
         try run.desk.wait("Stripe") { stripe.seconds > 0 }
         shop.open(past: plan.options.choice("past"))
@@ -133,7 +141,7 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         shop.resumeAtStripe()
         let cardStep = draw(0...Int64(plan.size - 1))
         for step in 0..<Int64(plan.size) {
-            if step == cardStep { shop.replaceCard() }
+            if step == cardStep { try replaceCard() }
             // Those that had to stay may be ready by now.
             if step == 1 { try cutOver(percent: 100, act) }
             try live(days: draw(8...12))
@@ -248,8 +256,17 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         if keepsChanges, chance(2) { shop.act() } else { shop.actAtStripe() }
     }
 
+    private func replaceCard() throws {
+        if run.scenario.has(.upgrade) {
+            try run.desk.wait("the upgrade") { isUpgraded }
+            // Only changes after the first read at the new version are followed.
+            try move("kind=copy") {}
+        }
+        shop.replaceCard()
+    }
+
     private func withRetry(_ work: () throws -> Void) throws {
-        if keepsChanges { try shop.retry(across: work) } else { try work() }
+        if keepsChanges, isUpgraded { try shop.retry(across: work) } else { try work() }
     }
 
     // MARK: Time
