@@ -85,10 +85,8 @@ final class MoveWorkload: Workload, @unchecked Sendable {
 
     /// Below version 26 a retry does not follow its key, nor the gateway a change at Stripe.
     private var isUpgraded: Bool {
-        !run.scenario.has(.upgrade)
-            || run.gateway.nodes.allSatisfy {
-                $0.topology?.version.supports(.adoptionFacts) == true
-            }
+        let oldest = run.gateway.nodes.compactMap { $0.topology?.version }.min()
+        return !run.scenario.has(.upgrade) || oldest?.supports(.adoptionFacts) == true
     }
 
     func open() throws {
