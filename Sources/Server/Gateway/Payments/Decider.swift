@@ -52,7 +52,7 @@ package actor Decider: LoopActor {
 
     /// Has later decisions heed the restore of this shard.
     func heedRestore(of shard: ShardGateway) {
-        mayRepeatLost = { [weak shard] in shard?.mayRepeatLostAttempt(of: $0) ?? true }
+        mayRepeatLost = { [weak shard] in shard?.keepsDerivedKey(of: $0) ?? true }
     }
 
     /// Decides a command on the payment's present state; a confirmation is screened first, and an

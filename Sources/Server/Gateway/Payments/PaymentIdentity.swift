@@ -115,6 +115,15 @@ extension ShardGateway {
         } ?? false
     }
 
+    /// Whether a lost answer leaves a payment's key at the processor as it is. A processor may
+    /// replay an error under that key, so the test clock ends this as real time does. Loop only.
+    nonisolated func keepsDerivedKey(of payment: Payment) -> Bool {
+        guard mayRepeatLostAttempt(of: payment) else { return false }
+        guard !payment.isLive, let first = payment.attempts.first else { return true }
+        let end = first.created.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+        return clock.now(isLive: false) < end || window.mayLackAttempts(of: payment.mode)
+    }
+
     /// Whether an attempt may repeat one that a restore has lost. Loop only.
     nonisolated func mayRepeatLostAttempt(of payment: Payment) -> Bool {
         wasRestoredLately
