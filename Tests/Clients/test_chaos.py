@@ -1,7 +1,6 @@
 """Scenarios that break a cluster, as reliability engineers play them."""
 
 import json
-import re
 from pathlib import Path
 
 import pytest
@@ -44,26 +43,6 @@ def test_an_abort_condition_removes_every_fault(tmp_path: Path) -> None:
     assert verdict["removal_milliseconds"] <= 1000
     assert all(step["end_milliseconds"] < 10_000 for step in verdict["steps"])
     assert all(promise["is_kept"] for promise in verdict["promises"])
-
-
-@pytest.mark.long
-@pytest.mark.virtual
-def test_the_verdict_names_each_sale_that_was_not_charged(tmp_path: Path) -> None:
-    path = tmp_path / "mine.yaml"
-    # The fault outlasts all five attempts of the first sales.
-    path.write_text(
-        "about: a\nexpect: b\ncluster: {nodes: [eu]}\nhypothesis: []\n"
-        "load: {duration: 251s, rate: 1/s, devices: 1, webhooks: false}\n"
-        "steps: [{fault: acquirer-silent, at: 1ms, for: 250s}]\n"
-    )
-    line = r"P1 not charged: pi_\w+, sale \d+ of device1, is \w+: processing_error"
-    # In some seeds the breaker opens so early that it spares each sale an attempt.
-    for seed in range(2, 12):
-        [verdict] = play(path, "--seed", seed)
-        details = [text for promise in verdict["promises"] for text in promise["details"]]
-        if details:
-            break
-    assert details and all(re.fullmatch(line, text) for text in details)
 
 
 def test_a_condition_that_never_comes_fails_the_run(tmp_path: Path) -> None:

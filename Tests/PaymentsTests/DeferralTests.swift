@@ -91,15 +91,17 @@ extension ConfirmationContext {
         #expect(late.after(.effectAcknowledged(number: 1), .sendDeferred).attemptStates.count == 2)
     }
 
-    @Test("five reversals end a deferral, and unsent attempts last for its whole age")
+    @Test("ten reversals last for most of a deferral's age, and unsent attempts for all of it")
     func repeats() {
         var (silent, down) = (waiting, waiting)
         while silent.payment.isDeferred, case let number = silent.payment.attempts.count {
+            silent.now = silent.payment.deferredUntil ?? silent.now
             silent = silent.after(
                 .sendDeferred, .unanswered(.authorization(attempt: number), .timedOut),
                 .effectAcknowledged(number: number))
         }
-        #expect(silent.payment.attempts.count == 5)
+        #expect(silent.payment.attempts.count == 10)
+        #expect(silent.now > Fixture.start.advanced(byMilliseconds: 65 * 3_600_000))
         while down.payment.isDeferred, case let number = down.payment.attempts.count {
             down.now = down.payment.deferredUntil ?? down.now
             down = down.after(.sendDeferred, .notSent(.authorization(attempt: number)))

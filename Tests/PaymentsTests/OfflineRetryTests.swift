@@ -34,7 +34,7 @@ import Testing
         #expect(walk.after(.expire, .effectAcknowledged(number: 0)).isSentAgain)
     }
 
-    @Test("a failure on the way to the issuer is retried, five times in all")
+    @Test("a failure on the way to the issuer is retried, ten times in all")
     func transientDeclines() {
         for code in ["19", "91", "92", "96", "05", "51", "14", "1A"] {
             var walk = Walk(.automatic).after(.deferring())
@@ -42,7 +42,7 @@ import Testing
                 let answer = AcquirerAnswer.declined(Decline(iso8583: code))
                 walk = walk.after(.sendDeferred, .answered(.authorization(attempt: number), answer))
             }
-            let expected = ["19", "91", "92", "96"].contains(code) ? 5 : 1
+            let expected = ["19", "91", "92", "96"].contains(code) ? 10 : 1
             #expect(walk.payment.attempts.count == expected, "\(code)")
         }
     }

@@ -21,8 +21,9 @@ public import Primitives
 // (`Payment+closes.swift`).
 
 extension Payment {
-    /// The sent attempts that end a deferral: each may show on the cardholder's statement.
-    public static let deferredReversalCountMax = 5
+    /// The sent attempts that end a deferral: each may show on the cardholder's statement, and
+    /// the schemes limit the failed attempts of a card.
+    public static let deferredReversalCountMax = 10
     /// The time for a payment that can first be sent shortly before its age, in milliseconds.
     private static let graceMilliseconds: Int64 = 3_600_000
 
@@ -49,6 +50,14 @@ extension Payment {
     public var deferredUntil: Timestamp? {
         guard let last = attempts.last else { return nil }
         guard unprovenAttempt == nil else { return deferral?.expires }
+        // The last five sent attempts spread over the rest of its age, to outlast a long fault.
+        let shares: [Int64] = [1, 10, 100, 1000, 3600]
+        let sentCount = attempts.count { $0.presence.offline != nil && $0.state != .notSent }
+        let place = sentCount + shares.count - Self.deferredReversalCountMax
+        if last.state != .notSent, shares.indices.contains(place), let deferral {
+            let rest = deferral.expires.milliseconds - last.created.milliseconds
+            return last.created.advanced(byMilliseconds: rest / 4000 * shares[place])
+        }
         let count = min(attempts.count { $0.presence.offline != nil }, 13)
         return last.created.advanced(byMilliseconds: min(Int64(1000) << count, 7_200_000))
     }

@@ -16,9 +16,11 @@ final class DeviceWorkload: Workload {
     private var faults: Set<ChaosFault> = []
     /// Whether a clock has jumped while a sale was waiting.
     private var haveClocksJumped = false
+    /// The sales that were charged after their five quick attempts.
+    private var lateCount = 0
 
     private static let salesPerSize = 5
-    /// Enough for a host's quiet period, and the backoff of five attempts.
+    /// Enough for a host's quiet period, and the backoff of six attempts.
     private static let sendingMax = Duration.seconds(240)
     /// Enough for the backoff of its first attempts, and the next look of its device.
     private static let releaseMax = Duration.seconds(20)
@@ -43,7 +45,7 @@ final class DeviceWorkload: Workload {
 
     var counts: [String: Int] {
         [
-            "sale": soldCount,
+            "sale": soldCount, "sale_charged_late": lateCount,
             "charged_sale": devices.reduce(0) { $0 + $1.chargedCount },
             "full_batch_twice": devices.reduce(0) { $0 + $1.fullTwiceCount },
         ].filter { $0.value > 0 }
@@ -89,9 +91,23 @@ final class DeviceWorkload: Workload {
         try run.desk.wait("the uploads", why: { "\(waiting.prefix(3))" }) {
             devices.allSatisfy { $0.isDone || !$0.awaited.isEmpty }
         }
-        if run.operations.restoreCount == 0 { try awaitSales(for: Self.sendingMax) }
+        if run.operations.restoreCount == 0 {
+            try awaitSales(for: Self.sendingMax)
+            try passLongPauses()
+        }
         haveClocksJumped =
             run.calendar.lead > 0 || run.world.skippedTime > .zero || run.scenario.has(.clockJump)
+    }
+
+    /// The last attempts of a sale are hours apart.
+    private func passLongPauses() throws {
+        guard devices.flatMap(\.awaited).contains(where: { $0.reason != "needs_attention" }),
+            let due = try GatewaySnapshot.read(run.gateway).payments
+                .filter({ $0.merchant == merchant && $0.isDeferred && $0.unprovenAttempt == nil })
+                .compactMap(\.deferredUntil).max(), due > run.calendar.now
+        else { return }
+        try run.calendar.pass(hours: (due.seconds - run.calendar.now.seconds) / 3600 + 1)
+        try awaitSales(for: Self.sendingMax)
     }
 
     private func awaitSales(for time: Duration) throws {
@@ -119,6 +135,9 @@ final class DeviceWorkload: Workload {
         let charges = books.payments.filter {
             $0.merchant == merchant && $0.amountReceived > $0.amountRefunded
         }
+        lateCount = charges.count {
+            $0.offline != nil && $0.attempts.count(where: { $0.state != .notSent }) > 5
+        }
         let adopted = Set(charges.filter(\.isAdopted).map(\.amountReceived))
         let doubles = charges.filter {
             $0.offline?.device != nil && !$0.isAdopted && adopted.contains($0.amountReceived)
@@ -142,9 +161,10 @@ final class DeviceWorkload: Workload {
             let hasLapsed = haveClocksJumped && own.theirs.last?.count(.expiry) ?? 0 > 0
             if hasLapsed || run.scenario.has(.acquirerRefusing) { return true }
         }
-        // A sale has five attempts, which only faults that do not end with time can use up.
-        let persists = run.scenario.steps.contains { $0.isPermanent || $0.count != nil }
-        if persists, own?.payment.attempts.count ?? 0 >= 5 { return true }
+        // No issuer has judged the card, so the sale had to go on.
+        if case .declined(let decline)? = own?.payment.attempts.last?.state, decline.isTransient {
+            return false
+        }
         let told = run.counterparts.processors.flatMap(\.told)
         return SaleRefusal(rawValue: sale.reason) == nil
             && (run.scenario.has(.acquirerDeclining) || told.contains { $0.hasPrefix("decline") })
