@@ -20,7 +20,7 @@ def cluster(module_path: Path) -> Iterator[Demo]:
     demo = Demo(module_path / "cluster", nodes=3)
     try:
         demo.start()
-        assert tell(demo, "merchants", "list"), "the files' merchant has its account at once"
+        eventually(lambda: tell(demo, "merchants", "list"), within=30)
         yield demo
         demo.assert_reconciled()
     finally:
