@@ -31,8 +31,7 @@ class Shops(NamedTuple):
 @pytest.fixture(scope="module")
 def shops(own_demo: Demo) -> Shops:
     """Behind a page of newer merchants."""
-    # The demo's own merchant gets its account a few seconds after the start.
-    eventually(lambda: operate(own_demo, "merchants", "list"))
+    assert operate(own_demo, "merchants", "list"), "the demo's merchant has its account at once"
     made = Shops(*(Merchant(own_demo) for _ in range(3)), Merchant(own_demo, "manual"))
     made.manual.pay(9000)
     made.failed.plan("--account", CLOSED_ACCOUNT, "--holder", "Shop")
