@@ -1,6 +1,7 @@
 """Scenarios that break a cluster, as reliability engineers play them."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -43,6 +44,20 @@ def test_an_abort_condition_removes_every_fault(tmp_path: Path) -> None:
     assert verdict["removal_milliseconds"] <= 1000
     assert all(step["end_milliseconds"] < 10_000 for step in verdict["steps"])
     assert all(promise["is_kept"] for promise in verdict["promises"])
+
+
+def test_the_verdict_names_each_sale_that_was_not_charged(tmp_path: Path) -> None:
+    path = tmp_path / "mine.yaml"
+    # Unlike the fault acquirer-declining, a line to the host's control port excuses no sale.
+    path.write_text(
+        "about: a\nexpect: b\ncluster: {nodes: [eu]}\nhypothesis: []\n"
+        "load: {duration: 5s, rate: 0/s, devices: 1, webhooks: false}\n"
+        "steps: [{fault: acquirer-command, by: decline 51 count 2, at: 1ms}]\n"
+    )
+    [verdict] = play(path)
+    details = [text for promise in verdict["promises"] for text in promise["details"]]
+    line = r"P1 not charged: pi_\w+, sale \d+ of device1, is \w+: card_declined"
+    assert len(details) == 2 and all(re.fullmatch(line, text) for text in details)
 
 
 def test_a_condition_that_never_comes_fails_the_run(tmp_path: Path) -> None:
