@@ -182,14 +182,26 @@ final class BillingOffice {
     func readAtRest(with kinds: [RecordKind] = []) throws -> BillingBooks {
         var books = try readAll(with: kinds)
         var open: String? { books.unfinished(isInDoubt: false) }
+        var hourCount = 0
+        // Another workload's outage may have put off an attempt of those days.
+        var isPutOff: Bool {
+            guard !isUndisturbed, hourCount < 3 else { return false }
+            return books.invoices.contains {
+                if case .scheduled = $0.collection { $0.attemptCount == 0 } else { false }
+            }
+        }
         try run.desk.wait("the last renewals", why: { open ?? "" }) {
             if books.invoices.contains(where: { $0.collection == .held }) { reopenWindow() }
             let isReopened = reopeningCount > 0 && isInDoubt
-            guard open != nil || isReopened else { return true }
+            guard open != nil || isReopened || isPutOff else { return true }
             if isReopened { try closeWindow() }
+            if open == nil, isPutOff {
+                hourCount += 1
+                try run.calendar.pass(hours: 1)
+            }
             try rest()
             books = try readAll(with: kinds)
-            return open == nil
+            return open == nil && !isPutOff
         }
         return books
     }
