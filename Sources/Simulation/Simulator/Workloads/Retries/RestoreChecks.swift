@@ -50,7 +50,7 @@ struct RestoreChecks {
         let payments = payments(of: order)
         // A payer may pay a code that the bank has closed unpaid, and rightly gets that back.
         let closed = payments.filter {
-            $0.theirs.contains { $0.count(.cancel) + $0.count(.expiry) > 0 }
+            $0.theirs.contains { $0.count(.cancel) + $0.count(.expiry) + $0.count(.decline) > 0 }
         }
         let late =
             closed.flatMap(\.payment.surpluses).map(\.credit.id)
