@@ -531,6 +531,23 @@ private struct Copy {
         #expect(throws: LineFault.self) { try fixed.take(line) }
     }
 
+    @Test(
+        "a lost capture waits for the end of the copy's increment",
+        arguments: [
+            .answered(.increment(attempt: 0, number: 0), Fixture.approval),
+            .answered(.increment(attempt: 0, number: 0), .declined(Decline(iso8583: "05"))),
+            .unanswered(.increment(attempt: 0, number: 0), .timedOut),
+        ] as [PaymentCommand], [400, 1300] as [Int64])
+    func pendingIncrement(end: PaymentCommand, amount: Int64) throws {
+        var copy = Copy(.manual, offer: HoldOptions(allowsIncrements: true))
+        try copy.order(.increment(total: 1100))
+        let line = copy.line(.capture, amount, 20)
+        #expect(throws: LineFault.tooEarly) { try copy.take(line) }
+        try copy.order(end)
+        try copy.take(line)
+        #expect(copy.payment.amountReceived == amount && !copy.payment.hasUnfinishedWork)
+    }
+
     @Test("a refund outlasts the capture that a larger, lost one replaces")
     func refundBehindLostIncrement() throws {
         var copy = Copy(.manual, offer: HoldOptions(allowsIncrements: true))

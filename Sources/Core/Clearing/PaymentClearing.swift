@@ -39,7 +39,7 @@ public struct PaymentClearing: Sendable {
     /// - Parameter number: the attempt with the line's reference.
     public mutating func take(_ line: ClearingLine, attempt number: Int) throws(LineFault) {
         let attempt = payment.attempts[number]
-        guard attempt.state != .pending else { throw .tooEarly }
+        guard attempt.state != .pending, !awaitsIncrement(line, attempt) else { throw .tooEarly }
         let currency = payment.terms.amount.currency
         guard line.currency == currency.code else {
             throw .broken(.currency, "\(currency.code) with us, \(line.currency) with them")

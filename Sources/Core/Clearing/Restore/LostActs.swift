@@ -19,6 +19,13 @@ extension PaymentClearing {
         effect.state == .open && window.holds(effect, of: payment, at: context.now)
     }
 
+    /// Whether the line may be a lost capture, which no hold takes during an increment. That ends
+    /// within the link's timeout.
+    func awaitsIncrement(_ line: ClearingLine, _ attempt: Attempt) -> Bool {
+        guard line.kind == .capture, let doubt = window[attempt.trace.link] else { return false }
+        return attempt.created < doubt.end && payment.openHold?.hasPendingIncrement == true
+    }
+
     var waitingRefunds: [Effect] {
         guard window.openCount > 0 else { return [] }
         return payment.effects.filter { payment.movement(of: $0) < 0 && waits($0) }
