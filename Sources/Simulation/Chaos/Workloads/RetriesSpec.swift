@@ -34,10 +34,11 @@ public enum RestoreStory: String, CaseIterable, Sendable {
     case refundSettlesLate = "refund_settles_late"
     case captureOutlivesKey = "capture_outlives_key"
     case debitFallsDue = "debit_falls_due"
+    case adoptedBetweenReaders = "adopted_between_readers"
 
     fileprivate var links: [ChaosCluster.AcquirerKind] {
         switch self {
-        case .lostFollowUps: [.iso8583]
+        case .lostFollowUps, .adoptedBetweenReaders: [.iso8583]
         case .amidPreparation: [.stripe]
         case .paidBetweenRestores, .refundSettlesLate: [.stripe, .pix]
         case .captureOutlivesKey: [.adyen]
@@ -46,6 +47,15 @@ public enum RestoreStory: String, CaseIterable, Sendable {
     }
 
     fileprivate func refusal(in plan: ChaosScenario) -> PlanRefusal? {
+        let (cluster, regions) = (plan.cluster, plan.cluster.places.map(\.region))
+        if self == .adoptedBetweenReaders,
+            regions.count < 2 || Set(regions).count < regions.count || cluster.shardCount != 1
+                || !cluster.links.allSatisfy({ $0.options.flag("terminals") })
+        {
+            return PlanRefusal(
+                "\(rawValue) needs one shard, a region for each node, and assigned terminals",
+                remedy: "write nodes: [eu, us, ap], shards: 1, and terminals: true at the host")
+        }
         if plan.cluster.acquirers == links, plan.steps.isEmpty, plan.load.workloads.count == 1 {
             return nil
         }

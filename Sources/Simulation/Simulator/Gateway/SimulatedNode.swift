@@ -281,7 +281,8 @@ final class SimulatedNode: @unchecked Sendable {
                 webhooks: hooks.map { SimulatedHookSender(hooks: $0, loop: incarnation.loop) },
                 exchange: folders.map {
                     ExchangeParts(
-                        files: $0, worker: incarnation.makeWorker(), loop: incarnation.loop)
+                        files: FolderMount(folders: $0, node: process.name),
+                        worker: incarnation.makeWorker(), loop: incarnation.loop)
                 },
                 onNotice: { [unowned self] notice in
                     onNotice(notice)

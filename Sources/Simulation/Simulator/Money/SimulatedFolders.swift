@@ -15,6 +15,8 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private var random: SeededRandom
     private var folders: [Substring: [Substring: (revision: Int64, bytes: [UInt8])]] = [:]
     private var writeCount: Int64 = 0
+    /// The node whose mount is stale, and the last write that it shows.
+    private var stale: (node: String, revision: Int64)?
     var isFaulty = true
     var losesNextOrder = false
     /// Set before the start: the links that have folders in place of the acquirer.
@@ -73,6 +75,14 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
             let slash = path.utf8.lastIndex(of: UInt8(ascii: "/"))!
             folders[path[..<slash], default: [:]][path[slash...]] = newValue
         }
+    }
+
+    /// Hides the files that arrive from now on from one node; nil shows all again.
+    func hideNewFiles(from node: String?) { stale = node.map { ($0, writeCount) } }
+
+    func hides(_ path: @autoclosure () -> String, from node: String) -> Bool {
+        guard let stale, stale.node == node else { return false }
+        return path().contains("/in/") && self[path()]?.revision ?? 0 > stale.revision
     }
 
     func revision(of path: String) -> [Int64]? { self[path].map { [$0.revision] } }

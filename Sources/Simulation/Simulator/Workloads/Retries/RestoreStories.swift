@@ -1,9 +1,12 @@
 import Chaos
 import Clearing
+import Node
 import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Topology
+import Treasury
 import WebWire
 
 /// Restores at moments that chance seldom meets. Each story fails unless it reaches its moment,
@@ -20,9 +23,11 @@ struct RestoreStories {
 
     func play(_ story: RestoreStory) throws {
         try run.operations.backUp()
-        guard let processor = run.counterparts.processors.last else { return try loseFollowUps() }
+        guard let processor = run.counterparts.processors.last else {
+            return try story == .lostFollowUps ? loseFollowUps() : adoptBetweenReaders()
+        }
         switch story {
-        case .lostFollowUps: try loseFollowUps()
+        case .lostFollowUps, .adoptedBetweenReaders: run.world.fail("\(story) needs a host")
         case .amidPreparation: try endArchiveAmidPreparation(at: processor)
         case .paidBetweenRestores: try payBetweenRestores(at: processor)
         case .refundSettlesLate: try settleRefundLate(at: processor)
@@ -46,6 +51,56 @@ struct RestoreStories {
         try post("/v1/payouts", "currency=usd&amount=\(book.addPayout())")
         try run.calendar.pass(days: 1)
         try run.desk.wait("the payout's order") { !run.folders.losesNextOrder }
+    }
+
+    /// The old shard has the breaks of a lost sale and its first refund. The shop's new shard
+    /// passes the second refund's line before the sale's adoption, and the old one after it.
+    private func adoptBetweenReaders() throws {
+        let (sale, merchant) = (order(Self.card), shop.merchant)
+        try restore {
+            let id = try sale()
+            try post("/v1/refunds", "amount=100&payment_intent=\(id)")
+            try BookClosing(run).passDay()
+            try post("/v1/refunds", "amount=200&payment_intent=\(id)")
+        }
+        var breaks: [ClearingBreak] = []
+        func awaitBreaks(_ differences: [Int64?]) throws {
+            try run.desk.wait("breaks of \(differences)", why: { "\(breaks.map(\.summary))" }) {
+                breaks = try run.counterparts.openBreaks().filter(\.isOfLine)
+                return Set(breaks.map(\.difference?.minorUnits)) == Set(differences)
+            }
+        }
+        try awaitBreaks([book.orders.last?.amount, -100])
+        let id = breaks.first { $0.line?.isRefund == false }?.id ?? ""
+        try run.operations.split(merchant)
+        try giveEachShardItsReader()
+        run.folders.hideNewFiles(from: run.gateway.nodes[0].process.name)
+        try run.calendar.pass(days: 1)
+        try run.desk.wait("the day's file in the new shard alone") {
+            try run.desk.operate { try await MoneyOperations($0).ask(.standing) }.map {
+                guard case .standing(let shard) = $0 else { return false }
+                return shard.cursors.allSatisfy { $0.isCurrent(on: run.calendar.today) }
+            } == [false, true]
+        }
+        _ = try run.desk.operate {
+            [.break(try await MoneyOperations($0).end(id, .adopt(merchant), note: "by the portal"))]
+        }
+        run.folders.hideNewFiles(from: nil)
+        try BookClosing(run).passDay(0)
+        try awaitBreaks([])
+    }
+
+    /// A shard's files are read in its home region. Shard N gets that of node N.
+    private func giveEachShardItsReader() throws {
+        for group in run.gateway.slots.groups {
+            let rule = PlacementRule(
+                jurisdiction: run.gateway.topology.rule(of: group)?.jurisdiction,
+                home: run.scenario.cluster.places[Int(group.rawValue)].region)
+            try run.desk.wait("the home of \(group)") {
+                run.desk.begin { _ = await $0.change(.place([group], rule)) }
+                return run.gateway.nodes.allSatisfy { $0.topology?.rule(of: group) == rule }
+            }
+        }
     }
 
     private func endArchiveAmidPreparation(at stripe: WorldProcessor) throws {
