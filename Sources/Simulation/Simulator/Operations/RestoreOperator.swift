@@ -76,7 +76,7 @@ final class RestoreOperator {
         let (id, commands) = (found.id, found.commands)
         if found.kind == .double, !commands.contains(.adopt) {
             if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
-            if commands.contains(.refund), try !hasEndedHold(found) {
+            if commands.contains(.refund), try !hasEmptyHalf(found) {
                 return try end(id, .refund, as: "double_refunded")
             }
             guard found.difference == nil else { return nil }
@@ -139,10 +139,10 @@ final class RestoreOperator {
         }
     }
 
-    /// Whether one half of a double was a hold, and has expired since. Nothing is left to refund.
-    private func hasEndedHold(_ found: ClearingBreak) throws -> Bool {
+    /// Whether one half of a double has expired since, or is refunded or disputed in full.
+    private func hasEmptyHalf(_ found: ClearingBreak) throws -> Bool {
         try GatewaySnapshot.read(gateway).payments.contains {
-            ($0.id == found.twin || "\($0.id)" == found.subject) && $0.statusName == .canceled
+            ($0.id == found.twin || "\($0.id)" == found.subject) && !$0.hasPayersMoney
         }
     }
 
