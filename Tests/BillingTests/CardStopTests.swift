@@ -31,6 +31,13 @@ struct CardStopTests {
         return id
     }
 
+    @Test("a consent that is known late ends only earlier stops", arguments: [Int64(-1), 1])
+    func lateConsent(offset: Int64) {
+        decline(stop)
+        note { $0.approve(at: world.now.advanced(byMilliseconds: offset), isConsent: true) }
+        #expect((world.all() as [CardStanding]).map(\.isStopped) == [offset < 0])
+    }
+
     @Test("a renewal whose block 0.4.0 took as final is tried again", arguments: [false, true])
     func olderBlock(isBlocked: Bool) throws {
         let id = try renewed(by: .declinesFinally)

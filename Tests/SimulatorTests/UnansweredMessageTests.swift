@@ -80,6 +80,35 @@ extension ScriptedRun {
         }
     }
 
+    @Test("a settlement file's approval saves the card and ends its stop, even before a crash")
+    func approvalByFile() throws {
+        try play { run in
+            let id = try run.post("/v1/customers")["id"] ?? ""
+            let terms = "customer=\(id)&currency=usd"
+            let attach = "/v1/payment_methods/pm_card_visa/attach"
+            let old = try run.post(attach, "customer=\(id)")["id"] ?? ""
+            try run.tellHost("decline 43 count 1")
+            let charge = "&amount=900&confirm=true&off_session=true&payment_method=\(old)"
+            try run.require(run.post(intents, terms + charge).status, 402)
+            try run.tellHost("silence authorization count 1")
+            try run.tellHost("disconnect before reversal")
+            let new = try run.post(intents, sale + "&customer=\(id)&setup_future_usage=off_session")
+            try run.require(new["status"], "processing")
+            run.beginNextDay()
+            try run.cutPower(afterSuccessOf: new["id"] ?? "")
+            try run.tellHost("reset")
+            let card = try run.get("/v1/payment_methods/\(new["payment_method"] ?? "")")
+            try run.require(card["customer"], id)
+            // Both methods have one number, and so one stop.
+            let draft = terms + "&auto_advance=true&default_payment_method=\(old)"
+            let invoice = try run.post("/v1/invoices", draft)["id"] ?? ""
+            _ = try run.post("/v1/invoiceitems", terms + "&amount=1000&invoice=\(invoice)")
+            _ = try run.post("/v1/invoices/\(invoice)/finalize")
+            run.beginNextDay()
+            try run.wait { try run.get("/v1/invoices/\(invoice)")["status"] == "paid" }
+        }
+    }
+
     @Test("a payment that cannot be resolved in time is processing, and is resolved later")
     func processing() throws {
         try play { run in

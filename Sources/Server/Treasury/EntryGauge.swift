@@ -37,8 +37,7 @@ struct EntryGauge {
 extension PaymentClearing {
     /// The checkout session whose wait its events may end.
     var changedSession: SessionID? {
-        guard let session = payment.terms.details.session, original.status != payment.status,
-            payment.attempts.last?.isRegional == true
+        guard let session = payment.terms.details.session, original.status != payment.status
         else { return nil }
         return session
     }

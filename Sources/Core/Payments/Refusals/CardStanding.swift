@@ -110,6 +110,15 @@ public struct CardStanding: Hashable, Sendable {
     /// The payer has agreed to later payments, and the issuer has approved the card for that.
     public mutating func consent() { (stops, isReleased) = ([], true) }
 
+    /// Notes an approval that is known only later. It overrules no decline that has come since.
+    ///
+    /// - Parameter time: by the customer's clock.
+    public mutating func approve(at time: Timestamp, isConsent: Bool) {
+        declines.removeAll { $0.at <= time }
+        if declines.isEmpty { pauseEnd = nil }
+        if isConsent, finalAt ?? time <= time { consent() }
+    }
+
     /// Drops the stops that came through a link within a period of stamps.
     public mutating func lift(link: String, from: Timestamp, until: Timestamp) {
         guard isStopped else { return }

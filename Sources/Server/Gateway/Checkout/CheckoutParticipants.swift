@@ -13,7 +13,7 @@ struct SessionParticipant: PaymentParticipant {
     func followsOthers(on payment: Payment) -> Bool { true }
 
     func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] {
-        guard await changesCustomer(step, in: shard) else { return [] }
+        guard step.changesCustomer else { return [] }
         return await shard.replica.lanes(ofCustomerOf: step.new.terms.details.session)
     }
 
@@ -40,19 +40,9 @@ struct SessionParticipant: PaymentParticipant {
         guard !step.isCommand, let session = step.new.terms.details.session else { return [] }
         let progress = CheckoutProgress(step.new)
         let customer =
-            await changesCustomer(step, in: shard)
-            ? await shard.sessions.updateCustomer(of: session, progress) : []
+            step.changesCustomer ? await shard.sessions.updateCustomer(of: session, progress) : []
         return customer
             + (await shard.sessions.follow(session, progress, after: CheckoutProgress(step.old)))
-    }
-
-    /// A session that is still open has missed the approval of a settlement file or an adoption.
-    private func changesCustomer(_ step: PaymentStep, in shard: ShardGateway) async -> Bool {
-        if step.changesCustomer { return true }
-        guard !step.isCommand, step.new.mayChangeCustomer, step.new.attempts.last?.hold != nil,
-            let id = step.new.terms.details.session
-        else { return false }
-        return await shard.replica.session(id)?.status == .open
     }
 
     /// So a deferral completes its session in an entry of its own. If that one is lost, the

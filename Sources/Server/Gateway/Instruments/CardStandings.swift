@@ -43,11 +43,22 @@ struct StandingParticipant: PaymentParticipant {
         guard let attempt = step.answered, attempt.hold != nil,
             let standing = await standing(of: attempt, in: step.new, shard), standing.version > 0
         else { return }
-        let isConsent = !attempt.presence.isOffSession && step.new.terms.details.futureUsage != nil
+        let isConsent = attempt.givesConsent(in: step.new)
         _ = await shard.change([standing]) {
             $0.approve()
             if isConsent { $0.consent() }
         }
+    }
+
+    /// Notes the approval of the last attempt, which may be days old.
+    func noteLateApproval(of payment: Payment, in shard: ShardGateway) async {
+        guard takesPart(in: payment, of: shard), let attempt = payment.attempts.last,
+            let customer = payment.terms.details.customer,
+            let standing = await standing(of: attempt, in: payment, shard), standing.version > 0
+        else { return }
+        let time = await shard.replica.frozenTime(of: customer) ?? attempt.created
+        let isConsent = attempt.givesConsent(in: payment)
+        _ = await shard.change([standing]) { $0.approve(at: time, isConsent: isConsent) }
     }
 
     /// Whether the card's standing, with the answer of this step, forbids a further attempt.
@@ -85,6 +96,10 @@ extension PaymentStep {
 }
 
 extension Attempt {
+    fileprivate func givesConsent(in payment: Payment) -> Bool {
+        !presence.isOffSession && payment.terms.details.futureUsage != nil
+    }
+
     var issuersRow: RefusalRow? {
         // The answer may be a decline with a code that the link's dialect lacks.
         if case .reversing(.mismatchedAnswer) = state { return RefusalRow(.issuer, .later) }

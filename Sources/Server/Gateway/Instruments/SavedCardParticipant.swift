@@ -8,23 +8,21 @@ struct SavedCardParticipant: PaymentParticipant {
         payment.terms.details.futureUsage != nil || payment.hasPage
     }
 
-    /// A settlement file, the processor's books or an adoption may approve an attempt too.
-    func followsOthers(on payment: Payment) -> Bool {
-        payment.attemptSeekingCard != nil || payment.attemptSavingCard != nil
-    }
+    /// The processor's books may approve an attempt too.
+    func followsOthers(on payment: Payment) -> Bool { payment.attemptSeekingCard != nil }
 
     func committed(_ step: PaymentStep, in shard: ShardGateway) async {
         await shard.pageCards.seekCard(of: step.new, in: shard)
     }
 
     func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] {
-        guard let attempt = await attemptWithCard(in: step, shard) else { return [] }
+        guard let attempt = step.attemptWithCard else { return [] }
         return step.new.terms.details.customer.lanes
             + (await shard.replica.lanes(ofMethod: attempt.method.id))
     }
 
     func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
-        guard let attempt = await attemptWithCard(in: step, shard),
+        guard let attempt = step.attemptWithCard,
             let method = await shard.replica.method(attempt.method.id)
         else { return [] }
         var customer = step.new.terms.details.customer
@@ -58,26 +56,6 @@ struct SavedCardParticipant: PaymentParticipant {
         return [
             .recordChanged(.method(ready), told: method.owner == .none ? .methodAttached : nil)
         ]
-    }
-
-    /// The entry of such an approval has no participants, so a later step attaches its card.
-    private func attemptWithCard(in step: PaymentStep, _ shard: ShardGateway) async -> Attempt? {
-        if let attempt = step.attemptWithCard { return attempt }
-        guard !step.isCommand, let attempt = step.new.attemptSavingCard,
-            let method = await shard.replica.method(attempt.method.id), method.owner == .none
-        else { return nil }
-        return attempt
-    }
-}
-
-extension Payment {
-    /// The approved attempt whose card is to stay with the customer.
-    fileprivate var attemptSavingCard: Attempt? {
-        guard terms.details.futureUsage != nil, terms.details.customer != nil,
-            let last = attempts.last, last.hold != nil, last.arrangement?.usesPage != true,
-            last.method.instrument.card != nil
-        else { return nil }
-        return last
     }
 }
 

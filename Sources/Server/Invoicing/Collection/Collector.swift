@@ -45,13 +45,6 @@ struct Collector: Sendable {
         // A challenge at a processor is closed there.
         case (.cancelPayment, let payment?) where payment.statusName == .requiresAction:
             _ = await errand.run(.cancelPayment(paymentID, reason: .automatic))
-        // A crash has come between a settlement file's approval and the step that saves the card.
-        case (.followPayment, let payment?)
-        where payment.statusName == .succeeded && payment.terms.details.futureUsage != nil:
-            let actor = await shard.transaction(paymentID)
-            await actor.hold()
-            await actor.release()
-            await follow(paymentID, of: id)
         default: await follow(paymentID, of: id)
         }
         let after: Invoice? = await shard.replica.stored(id.stem)

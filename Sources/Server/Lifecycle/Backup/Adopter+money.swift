@@ -52,6 +52,12 @@ extension Adopter {
     }
 
     private func commitAdopted(_ facts: [ShardEvent]) async throws {
+        for case .payment(let scope, let base, let events) in facts where base > 0 {
+            guard let old = await replica.payment(scope.payment), old.version == base else {
+                continue
+            }
+            await RecordedApproval(events, of: old)?.commitAhead(in: shard)
+        }
         let listed = await AdoptedCharges(shard).listing(facts)
         try await shard.commit(facts + listed)
         for case .payment(let scope, let base, _) in facts where base > 0 {

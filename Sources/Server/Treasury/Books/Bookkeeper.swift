@@ -272,11 +272,15 @@ struct Bookkeeper {
     }
 
     /// The facts that go with lines: the end of a session's wait, and the breaks of surpluses and
-    /// doubles. A customer's debt for an invoice's failed capture is committed here, before them.
+    /// doubles. A customer's debt for an invoice's failed capture, and the card that an approval
+    /// saves, are committed here, before them.
     func consequences(of held: Held, isTrial: Bool = false) async -> [ShardEvent] {
         var facts: [ShardEvent] = []
         for (_, clearing) in held {
             let (before, payment) = (clearing.original, clearing.payment)
+            if !isTrial, let approval = RecordedApproval(clearing.events, of: before) {
+                await approval.commitAhead(in: shard)
+            }
             if !isTrial,
                 before.amountReceived != payment.amountReceived
                     || before.disputes != payment.disputes

@@ -1,10 +1,14 @@
 import Acquirer
 import Chaos
+import Cluster
 import Environment
+import Gateway
 import ISO8583
 import MerchantAPI
 import Node
+import Payments
 import Primitives
+import StateStore
 import Telemetry
 
 /// A test's own script as the only workload of one node with an ISO 8583 host. The script sees
@@ -122,6 +126,25 @@ package final class ScriptedRun {
         try require(run.injector.crash(0, .kill), true)
         try wait { try run.gateway.isReady(run.gateway.nodes[0]) }
     }
+
+    /// Cuts the power right after the entry in which a payment succeeds.
+    package func cutPower(afterSuccessOf id: String) throws {
+        let (node, group) = (run.gateway.nodes[0], run.gateway.askedGroup)
+        let key = PaymentID(id).map { AggregateKey.payment($0, in: group) }
+        let isMet = try run.world.run(limit: run.world.elapsed + Self.patience) {
+            let row = node.peek { _ in
+                let replica = node.running?.onLoop { $0.router.shards.shard(group)?.replica }
+                return key.flatMap { replica?.aggregate($0) }
+            }
+            guard case .payment(let recorded)? = row else { return false }
+            return recorded.payment.statusName == .succeeded
+        }
+        try require(isMet && run.injector.crash(0, .powerLoss), true)
+        try wait { try run.gateway.isReady(node) }
+    }
+
+    /// Moves the test clock, without waiting for the day's file.
+    package func beginNextDay() { run.calendar.begin(days: 1) }
 
     /// Performs a line of its control port.
     package func tellHost(_ line: String) throws {
