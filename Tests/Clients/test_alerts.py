@@ -1,6 +1,7 @@
 """Each alert fires in its chaos scenario, as Prometheus evaluates it, and none in a quiet hour."""
 
 import json
+import re
 import subprocess
 from collections import defaultdict
 from pathlib import Path
@@ -174,6 +175,16 @@ def test_an_alert_fires_in_its_scenario(name, tmp_path):
         scenario["steps"] = [first | {"at": "10s"} | ({"for": "150s"} if "for" in first else {})]
     alerts = SCENARIO_ALERTS[name]
     assert_fired(alerts, "|".join(alerts), scraped(scenario, tmp_path), 170, tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("name", "part"), [("leader-with-slow-syncs", "disk"), ("leader-that-loses-packets", "network")]
+)
+def test_only_the_slow_node_reports_its_slow_part(name: str, part: str, tmp_path: Path) -> None:
+    files = [SCENARIOS / f"regressions/{name}.yaml", "--metrics", tmp_path / "metrics"]
+    run("chaos", "run", *files, timeout=VIRTUAL_SECONDS_MAX)
+    [slow] = set(re.findall(r"sunny_node_slow(\S+) 1 ", (tmp_path / "metrics").read_text()))
+    assert f'part="{part}"' in slow
 
 
 def test_none_fires_in_a_quiet_hour_with_a_rolling_restart(tmp_path):

@@ -102,6 +102,11 @@ final class NoticeLog: Sendable {
                     "shard": "\(GroupName.short(group))", "to": "\(target)",
                     "unreachable": "\(lacking.joined(separator: ", "))",
                 ])
+        case .paceChanged(let part, let isSlow):
+            logger.log(
+                level: isSlow ? .warning : .info,
+                isSlow ? "node marked slow" : "node no longer marked slow",
+                metadata: ["part": "\(part.rawValue)"])
         case .stateRepaired(let group, let member):
             logger.info(
                 "stored state repaired",

@@ -27,6 +27,9 @@ extension ClusterNode {
         onLoop { $0.reportedPace(of: member) == .slow }
     }
 
+    /// Whether this node leaves its groups to its peers because of this part. Loop only.
+    package nonisolated func isSlowed(by part: SlowPart) -> Bool { onLoop { $0.pace.isSlow(part) } }
+
     private func reportedPace(of member: MemberID) -> Pace? {
         member == seat.member ? pace.reported : peerReports.activity(of: member, at: loop.now)?.pace
     }
@@ -97,6 +100,9 @@ extension ClusterNode {
         let isSlow = next.disk.isOn || next.network.isOn
         let hasChanged = isSlow != (pace.reported == .slow)
         next.reported = isSlow ? .slow : max(disk, network) == .good ? .quick : .ordinary
+        for part in SlowPart.allCases where next.isSlow(part) != pace.isSlow(part) {
+            tell(.paceChanged(part, isSlow: next.isSlow(part)))
+        }
         pace = next
         let isSuspect = next.disk.isSuspect || next.network.isSuspect
         let isDue = next.actedAt.map { now < $0 || now - $0 >= Slowness.reportInterval } ?? true

@@ -18,6 +18,11 @@ package enum Pace: UInt8, Sendable {
     case slow = 3
 }
 
+/// A part of a node that can be slow.
+public enum SlowPart: String, CaseIterable, Sendable {
+    case disk, network
+}
+
 /// Whether a node's disk, or its network, is much slower than those of its peers. A value.
 package struct Slowness: Sendable {
     /// The state of a majority without this node.
@@ -77,4 +82,6 @@ struct PaceWatch {
     /// Nil before version 26, as older peers would hand the groups back.
     var reported: Pace?
     var actedAt: MonotonicInstant?
+
+    func isSlow(_ part: SlowPart) -> Bool { (part == .disk ? disk : network).isOn }
 }

@@ -86,7 +86,7 @@ struct ServedCopy {
     var wasReadToEnd = false
 }
 
-/// Damage in a stored state, its repair, snapshots, and moves for want of a counterpart.
+/// Damage in a stored state, its repair, snapshots, and the reasons for handovers.
 public enum StateNotice: Hashable, Sendable {
     /// `what` names the row.
     case damaged(GroupID, what: String)
@@ -95,4 +95,5 @@ public enum StateNotice: Hashable, Sendable {
     case oversized(GroupID, what: String)
     case snapshot(GroupID, SnapshotNotice)
     case handedOver(GroupID, to: String, lacking: [String])
+    case paceChanged(SlowPart, isSlow: Bool)
 }

@@ -264,6 +264,7 @@ public actor Node: LoopActor {
             case .snapshot(let group, let notice): onNotice(.snapshot(group, notice))
             case .handedOver(let group, let target, let lacking):
                 onNotice(.handedOver(group, to: target, lacking: lacking))
+            case .paceChanged(let part, let isSlow): onNotice(.paceChanged(part, isSlow: isSlow))
             }
         }
         await aside.start()

@@ -29,6 +29,8 @@ public enum NodeNotice: Sendable {
     case snapshot(GroupID, SnapshotNotice)
     /// The group goes to a node that reaches counterparts which this one does not.
     case handedOver(GroupID, to: String, lacking: [String])
+    /// This node begins or ceases to leave its groups to quicker peers.
+    case paceChanged(SlowPart, isSlow: Bool)
     /// A processor's notification was not acknowledged.
     case notificationRefused(link: String, NoticeRefusal)
 }

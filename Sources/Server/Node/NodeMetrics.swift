@@ -46,6 +46,10 @@ package actor NodeMetrics: NodePart {
             "sunny_unreachable_handovers_total",
             "Leaderships handed over because this node could not reach a counterpart.",
             await cluster.reach.moveCount)
+        let slow = SlowPart.allCases.map { ($0.rawValue, cluster.isSlowed(by: $0) ? 1 : 0) }
+        found.report(
+            "sunny_node_slow", "1 while this node leaves its leaderships to quicker peers.",
+            by: "part", Dictionary(uniqueKeysWithValues: slow))
         found.report("sunny_journal_syncs_total", "Syncs of the journal.", work.journalSyncs)
         found.report(
             "sunny_journal_bytes_total", "Bytes written to the journal.", work.journalBytes)
