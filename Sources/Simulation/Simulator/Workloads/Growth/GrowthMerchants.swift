@@ -22,6 +22,8 @@ final class GrowthMerchants {
     private var visitCount = 0
     private var replayCount = 0
     private var isClosed = false
+    /// The shop's back office may have paid before its servers were known.
+    private var openedAt = Timestamp(milliseconds: 0)
     /// Issuers decline all new customers of its merchants.
     var declinedShard: GroupID?
 
@@ -50,7 +52,8 @@ final class GrowthMerchants {
 
     func payments(in books: Books) -> [Payment] {
         books.payments.filter { payment in
-            run.scenario.load.workloads == [plan] || merchants.contains { $0.group.owns(payment) }
+            run.scenario.load.workloads == [plan] && payment.created >= openedAt
+                || merchants.contains { $0.group.owns(payment) }
         }
     }
 
@@ -65,6 +68,7 @@ final class GrowthMerchants {
                 "POST", "/v1/webhook_endpoints", "url=\(url)&enabled_events[]=*")
         }
         try run.desk.wait("the endpoints") { isDone }
+        openedAt = run.calendar.now
     }
 
     func start() {

@@ -35,6 +35,7 @@ final class GrowthStory {
         }
         var state = [
             "version \(topology.version), dead [\(names(topology.dead))]",
+            "blue [\(names(topology.nodes(of: .blue).map(\.id)))]",
             "topology on \(text(topology.meta))",
             "links on \(topology.linkShards.map { text($0.place) })",
         ]

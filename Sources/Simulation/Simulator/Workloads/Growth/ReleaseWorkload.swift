@@ -24,6 +24,7 @@ final class ReleaseWorkload: Workload {
     private var random: SeededRandom
     private var roundCount = 0
     private var isRestored = false
+    private var isOver = false
     private var blue: ArraySlice<SimulatedNode> { gateway.nodes[..<3] }
     private var green: ArraySlice<SimulatedNode> { gateway.nodes[3...] }
 
@@ -57,6 +58,11 @@ final class ReleaseWorkload: Workload {
 
     func open() throws {
         try merchants.open()
+        // After an upgrade from an old version it opens amid the steps.
+        do { try begin() } catch is Restored {}
+    }
+
+    private func begin() throws {
         try take(.begin) { $0 != nil }
         for node in green { node.releaseStart() }
         try wait("the green nodes") { try green.allSatisfy(gateway.isReady) }
@@ -72,6 +78,11 @@ final class ReleaseWorkload: Workload {
         do {
             if kind != .rollback { try tryCanary() }
             if kind == .finish || kind == .rollback { try promote() }
+            // That workload waits for the new version, which a release holds back.
+            guard run.scenario.has(.upgrade), run.scenario.has(workload: .refusals) else { return }
+            merchants.stop()
+            try wait("the steps") { run.chaos.isOver && run.injector.isAtRest }
+            try removeOneSet()
         } catch is Restored {}
     }
 
@@ -85,7 +96,10 @@ final class ReleaseWorkload: Workload {
         let shard = gateway.merchantGroups.randomElement(using: &random)!
         let terms = CanaryTerms(shards: [shard], merchants: [:], limits: CanaryLimits())
         var verdict: CanaryVerdict? { gateway.topology.release?.verdict }
-        try take(.canary(terms)) { $0?.canary != nil || $0?.verdict != nil }
+        // A removed node returns as a green one, and a canary needs three blue replicas.
+        var isBlueShort: Bool { gateway.topology.nodes(of: .blue).count < blue.count }
+        try take(.canary(terms)) { $0?.canary != nil || $0?.verdict != nil || isBlueShort }
+        if isBlueShort { return try require(run.scenario.has(.remove), "blue has lost a node") }
         try wait("the canary's start") {
             verdict != nil || green.contains { $0.servingTerm(of: shard) != nil }
         }
@@ -128,20 +142,23 @@ final class ReleaseWorkload: Workload {
 
     /// Removes one set only now, as steps and other workloads count on all nodes.
     func finish() throws {
-        if !isRestored {
-            let names = gateway.topology.nodes(of: kind == .finish ? .green : .blue).map(\.name)
-            let going = gateway.nodes.filter { !names.contains($0.process.name) }
-            gateway.balancedNodes = gateway.nodes.indices.filter {
-                names.contains(gateway.nodes[$0].process.name)
-            }
-            try take(kind == .finish ? .finish : .abort) { $0 == nil }
-            try wait("the removal") { Set(gateway.topology.nodes.map(\.name)) == Set(names) }
-            if kind == .silent { for node in going { node.restart() } }
-            try wait("the other set") { going.allSatisfy(\.hasDeparted) }
-            // Breaks their clients' connections.
-            for node in going { node.crash(.kill) }
-        }
+        if !isRestored, !isOver { try removeOneSet() }
         try merchants.finish()
+    }
+
+    private func removeOneSet() throws {
+        let names = gateway.topology.nodes(of: kind == .finish ? .green : .blue).map(\.name)
+        let going = gateway.nodes.filter { !names.contains($0.process.name) }
+        gateway.balancedNodes = gateway.nodes.indices.filter {
+            names.contains(gateway.nodes[$0].process.name)
+        }
+        try take(kind == .finish ? .finish : .abort) { $0 == nil }
+        try wait("the removal") { Set(gateway.topology.nodes.map(\.name)) == Set(names) }
+        if kind == .silent { for node in going { node.restart() } }
+        try wait("the other set") { going.allSatisfy(\.hasDeparted) }
+        // Breaks their clients' connections.
+        for node in going { node.crash(.kill) }
+        isOver = true
     }
 
     func violations(in books: Books) throws -> [String] { try merchants.violations(in: books) }
