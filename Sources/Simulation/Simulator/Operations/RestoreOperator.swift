@@ -157,9 +157,14 @@ final class RestoreOperator {
             case .refund(let number) = effect.kind,
             found.id == "\(payment.id):unconfirmed-\(number)"
         else { return false }
-        return !others.processors.flatMap(JournaledPayment.all(at:))
+        let amount = payment.refunds[number].amount
+        let answeredCount = payment.effects.count {
+            !$0.isOpen && payment.movement(of: $0) == -amount
+        }
+        return answeredCount
+            >= others.processors.flatMap(JournaledPayment.all(at:))
             .filter { $0.attempt == payment.attempts.last?.trace.reference }.flatMap(\.lines)
-            .contains { $0.kind == .refund && $0.amount == payment.refunds[number].amount }
+            .count { $0.kind == .refund && $0.amount == amount }
     }
 
     /// The same for a capture. Days pass at once here, so its hold's last day is missed too.
@@ -172,7 +177,7 @@ final class RestoreOperator {
         else { return false }
         return others.processors.flatMap(JournaledPayment.all(at:)).contains {
             $0.attempt == payment.attempts.last?.trace.reference && $0.captured == 0
-                && $0.count(.expiry) > 0
+                && $0.count(.expiry) + $0.count(.cancel) > 0
         }
     }
 

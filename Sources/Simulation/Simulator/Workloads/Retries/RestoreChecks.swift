@@ -87,15 +87,20 @@ struct RestoreChecks {
         if Set(refunds).count < refunds.count { return "P2 refunded twice" }
         let shown = payments.flatMap(\.theirs).map(\.id)
         if !charges.allSatisfy({ shown.contains($0.id) }) { return "P1 no payment has the charge" }
-        return payments.contains { isFailedByGuess($0) && !isUnheardRetry($0, of: charges) }
+        return payments.contains { isFailedByGuess($0) && !isUnlinked($0, to: charges) }
             ? "P1 paid, and shown as failed" : nil
     }
 
-    /// Whether a payment began after a host had made the lost charges, and reached no counterpart.
-    /// A host's line names no payment, so nothing links the two.
-    private func isUnheardRetry(_ one: PaymentComparison, of charges: [JournaledPayment]) -> Bool {
-        guard one.theirs.isEmpty, let first = one.payment.attempts.first else { return false }
-        return charges.allSatisfy { $0.kind == nil && ($0.attempt ?? "") < first.trace.reference }
+    /// Whether a host has made the charges for attempts that a restore has lost: before this retry,
+    /// or as this payment's fallback. A host's line names no payment, so nothing links the two.
+    private func isUnlinked(_ one: PaymentComparison, to charges: [JournaledPayment]) -> Bool {
+        let own = one.payment.attempts.map(\.trace.reference)
+        guard one.isRestored, let first = own.first else { return false }
+        return charges.allSatisfy { charge in
+            guard charge.kind == nil, let attempt = charge.attempt else { return false }
+            // An archived offline payment waits for the host's file.
+            return attempt < first || one.payment.offline == nil && !own.contains(attempt)
+        }
     }
 
     /// A retry has rightly failed if its own message to the host was reversed, or if its request

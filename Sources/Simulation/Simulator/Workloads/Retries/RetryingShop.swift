@@ -28,9 +28,10 @@ final class OrderBook {
 
     init(number: Int, of count: Int) { (self.number, bookCount) = (number, count) }
 
-    /// Returns its place. Amounts are whole shillings, above those of other workloads.
+    /// Returns its place. Amounts are whole shillings, apart from those of other workloads.
     func add(for merchant: MerchantID) -> Int {
-        let amount = 100_400 + 400 * Int64(orders.count * bookCount + number)
+        var amount = 100_400 + 400 * Int64(orders.count * bookCount + number)
+        if amount >= ActShop.amountMin { amount += 40_000 }
         orders.append(Order(merchant: merchant, amount: amount))
         return orders.count - 1
     }
