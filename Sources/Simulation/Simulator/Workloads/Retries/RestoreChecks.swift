@@ -115,8 +115,14 @@ struct RestoreChecks {
     private var payoutFaults: [String] {
         let paid = money.bank.acceptedPayouts
         let named = staff.doubles.map(\.subject)
+        // Another workload's payout, or a scheduled one, may have the same amount.
+        let others = money.payouts.filter {
+            !$0.isAdopted && ($0.terms.description != nil || $0.terms.period != nil)
+        }.map { "\($0.id)" }
         var found = book.payouts.compactMap { amount -> String? in
-            let ids = paid.filter { $0.amount == amount }.map(\.reference).sorted()
+            let ids = paid.filter { $0.amount == amount && !others.contains($0.reference) }.map(
+                \.reference
+            ).sorted()
             return ids.count - 1 > ids.count(where: named.contains)
                 ? "P2 the payout of \(amount) was paid as \(ids), and no break names that" : nil
         }

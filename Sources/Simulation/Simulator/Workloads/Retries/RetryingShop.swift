@@ -18,7 +18,7 @@ final class OrderBook {
     }
 
     var orders: [Order] = []
-    /// The amounts of payouts by hand, which no scheduled one has.
+    /// The amounts of payouts by hand.
     var payouts: [Int64] = []
     /// The ids of all payments, each with the time of its answer.
     private(set) var told: [(id: String, at: Duration)] = []
