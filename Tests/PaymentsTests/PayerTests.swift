@@ -160,6 +160,30 @@ import Testing
         #expect(walk.payment.surpluses[0].isRefused)
     }
 
+    @Test("a copy takes the lost refund of a surplus from its line", arguments: [false, true])
+    func lostRefund(isRefused: Bool) throws {
+        var walk = waiting()
+        for credit in [first, second] { walk.hear(.received(credit)) }
+        if isRefused {
+            walk.run(.payer(.orderRefunds))
+            walk.hear(.refused(code: "05"), of: walk.payment.surpluses[0].refunds.last)
+        }
+        let (link, now) = (walk.payment.attempts[0].trace.link, walk.now)
+        func window(_ kind: Doubt.Kind) -> WindowOfDoubt {
+            let end = now.advanced(byMilliseconds: 1)
+            return WindowOfDoubt([Doubt(about: link, kind, isLive: false, from: now, until: end)])
+        }
+        #expect(window(.statements).holdsSurpluses(of: walk.payment) == !isRefused)
+        #expect(!window(.books).holdsSurpluses(of: walk.payment))
+        let lost = AcquirerTrace(link: link, shard: 0, sequence: 777, transmittedAt: now)
+        let line = walk.line(.refund, second, of: lost)
+        #expect(kind(walk.book(line)) == .state)
+        var copy = PaymentClearing(walk.payment, in: walk.context, window: window(.books))
+        _ = try copy.take(line, attempt: 0)
+        #expect(copy.payment.surpluses[0].state == .returned)
+        #expect(throws: LineFault.self) { try copy.take(line, attempt: 0) }
+    }
+
     @Test("a surplus that bounces is owed again, until an operator has paid it")
     func bounce() {
         var walk = paidTwice

@@ -46,6 +46,7 @@ extension PaymentClearing {
         if hasFailed { return try unpaired("the capture has failed before it was adopted") }
         var next = self
         try next.countCredit(of: line, payment.attempts[number])
+        next.adoptSurplusRefund(of: line, payment.attempts[number])
         let account = try next.apply(line, to: next.payment.attempts[number], casePrefixes)
         self = next
         return account

@@ -40,6 +40,20 @@ extension PaymentClearing {
         }
     }
 
+    /// Adopts the order with which the original of a restored shard has sent a surplus back. While
+    /// a refund of this shard is under way, the line stays a break until that one is refused.
+    mutating func adoptSurplusRefund(of line: BookLine, _ attempt: Attempt) {
+        guard line.kind == .refund, let named = line.reference,
+            named.sequence != attempt.trace.sequence, named.sequence < ProcessorRecord.sequenceMax,
+            let (surplus, refund) = surplus(of: line, attempt), refund < 0,
+            window.newest(isLive: payment.isLive) != nil
+        else { return }
+        let trace = AcquirerTrace(
+            link: attempt.trace.link, shard: named.shard, sequence: named.sequence,
+            transmittedAt: context.now)
+        for step in [Surplus.Step.retried, .ordered(trace)] { _ = decide(step, of: surplus) }
+    }
+
     /// The surplus that a line is about, with the place of the refund that it would name.
     func surplus(of line: BookLine, _ attempt: Attempt) -> (Surplus, refund: Int)? {
         guard let reference = line.reference else { return nil }

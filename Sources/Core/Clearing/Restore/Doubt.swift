@@ -218,6 +218,16 @@ public struct WindowOfDoubt: Hashable, Sendable {
         return max(ordered, releases.compactMap(\.self).min() ?? ordered)
     }
 
+    /// Whether the original may have sent back a surplus that is owed here. A processor refuses a
+    /// second refund, but a bank would pay it.
+    public func holdsSurpluses(of payment: Payment) -> Bool {
+        payment.surpluses.contains {
+            let attempt = payment.attempts[$0.attempt]
+            guard $0.state == .owed, let doubt = doubts[attempt.trace.link] else { return false }
+            return doubt.isOpen && doubt.kind == .statements && attempt.created < doubt.end
+        }
+    }
+
     /// Whether an open effect must not be sent yet. Those from before the opening go: the
     /// counterpart recognizes their traces.
     ///
