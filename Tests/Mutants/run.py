@@ -12,6 +12,8 @@ found without one, 1 otherwise.
 
 import argparse
 import concurrent.futures
+import functools
+import os
 import re
 import signal
 import subprocess
@@ -25,8 +27,9 @@ HERE = Path(__file__).resolve().parent
 
 # The values of a bug's `finds`, and the seeds or worlds that have to be played without a finding
 # where no bug is planted, so that a finding means something. Of worlds these are the small ones.
+# The gateway replays the seed of each finding without its bug instead.
 FINDERS = {
-    plant.GATEWAY_FINDER: 30,
+    plant.GATEWAY_FINDER: 0,
     "simulate raft": 100,
     "raft model": 22,
     "liveness worlds": 300,
@@ -74,22 +77,30 @@ def finder_and_world(bug):
     return finder, world or AMOUNT
 
 
+@functools.cache
 def play(programs: Path, number: int, finder: str, amount: str, seconds: float, *seed: str):
     """The finding, or None; the last place searched; and the seconds."""
     begun = time.monotonic()
     program = programs / program_of(finder)
     command = ["stdbuf", "-oL", str(program), str(number), finder.replace(" ", "-"), amount, *seed]
-    environment = {"SWIFT_BACKTRACE": "enable=no"}
+    # The Makefile preloads a faster allocator.
+    environment = {"SWIFT_BACKTRACE": "enable=no", "LD_PRELOAD": os.getenv("LD_PRELOAD", "")}
     try:
         done = subprocess.run(
-            command, capture_output=True, text=True, timeout=seconds, env=environment, check=False
+            command,
+            capture_output=True,
+            errors="replace",
+            timeout=seconds,
+            env=environment,
+            check=False,
         )
-    except subprocess.TimeoutExpired:
-        return None, f"no end within {seconds:.0f} s", seconds
-    if done.returncode == 64:
-        raise SystemExit(done.stdout)
+    except subprocess.TimeoutExpired as late:
+        lines = (late.stdout or b"").decode(errors="replace").splitlines()
+        return None, f"no end within {seconds:.0f} s, at {place(lines)}", seconds
+    if done.returncode == 64 or not done.stdout:
+        raise SystemExit(done.stdout + done.stderr)
     lines = done.stdout.splitlines()
-    where = [line for line in lines if line.startswith(("seed ", "world "))][-1]
+    where = place(lines)
     took = time.monotonic() - begun
     if done.returncode == 0:
         return None, "played", took
@@ -100,11 +111,20 @@ def play(programs: Path, number: int, finder: str, amount: str, seconds: float, 
     return None, f"{where}, ended with code {done.returncode}", took
 
 
+def place(lines: list[str]) -> str:
+    """The last seed or world of a program's output, and below it the notes of a search."""
+    places = [line for line in lines if line.startswith(("seed ", "world "))]
+    notes = [line.removeprefix("note: ") for line in lines if line.startswith("note: ")]
+    if notes:
+        notes.append(f"{len(places)} seeds were played, from {places[0]} on")
+    return "\n      ".join(places[-1:] + notes)
+
+
 def search(programs: Path, number: int, finder: str, amount: str, seconds: float):
     """As `play`, but a seed of the gateway counts only if it is clean without the bug."""
     found, where, took = play(programs, number, finder, amount, seconds)
     if found and finder == plant.GATEWAY_FINDER:
-        accused, end, _ = play(programs, 0, finder, amount, seconds, where.removeprefix("seed "))
+        accused, end, _ = play(programs, 0, finder, amount, seconds, where.split()[1])
         if end != "played":
             return None, f"{where} also fails without the bug: {accused or end}", took
     return found, where, took
@@ -147,6 +167,7 @@ def main() -> int:
         clean = [
             (finder, pool.submit(play, programs, 0, finder, str(FINDERS[finder]), 600))
             for finder in finders
+            if FINDERS[finder]
         ]
         for finder, run in clean:
             accused, where, took = run.result()

@@ -8,13 +8,12 @@ import Simulator
 //     gatewayMutants BUG simulate-gateway COUNT [SEED]
 //     gatewayMutants BUG simulate-gateway jurisdictions [SEED]
 //
-// Plays so many seeds of the first two worlds, or seeds of one world without end; where there is no
-// bug, so many of the two, and of the others a third. Prints each seed before it is played, since a
-// trap finds a bug as well. Then prints the finding and exits with 3; with 0 without one.
-// With SEED it plays only that seed, of the same worlds with a bug as without.
+// Plays so many seeds of the first two worlds, or seeds of one world without end. Prints each seed
+// before it is played, since a trap finds a bug as well. Then prints the finding and exits with 3;
+// with 0 without one. With SEED it plays only that seed.
 
 /// A world that seeds are played of.
-private enum PlayedWorld: String, CaseIterable {
+private enum PlayedWorld: String {
     /// Three nodes, and clients that contend.
     case contention
     /// Refunds of a merchant with a limit, which meet.
@@ -88,11 +87,6 @@ private enum PlayedWorld: String, CaseIterable {
     /// The plans of `sunny chaos search`, which aim at nothing.
     case mixed
 
-    /// The worlds of a seed, where a bug names none.
-    static func ofSeed(_ seed: UInt64, playsAll: Bool) -> [PlayedWorld] {
-        seed.isMultiple(of: 3) && playsAll ? allCases : [.contention, .balance]
-    }
-
     func violation(_ seed: UInt64) -> String? {
         do {
             switch self {
@@ -146,8 +140,8 @@ private enum PlayedWorld: String, CaseIterable {
             case .acts: return try SimulatedChaos.verdict(.acts(seed: seed)).violations.first
             case .restore: return try SimulatedChaos.verdict(.restore(seed: seed)).violations.first
             case .explored:
-                // Every seed is the same; the third is the first that is played without a bug.
-                guard seed == 3 else { return nil }
+                // Every seed is the same.
+                guard seed == 1 else { exit(0) }
                 return PayerExplorer.World.allCases.compactMap {
                     PayerExplorer($0).violations.min()
                 }.first
@@ -192,12 +186,13 @@ enum GatewayMutants {
             guard let seed = UInt64(text) else { usage() }
             return seed
         }
-        let playsAll = number == 0 && only == nil
+        // As `sunny chaos search` does, so that plans cannot be tuned to a few known seeds.
+        let first: UInt64 = only ?? (world == .mixed ? UInt64.random(in: 1...999_999_999) : 1)
         // No thread has been started that could read it meanwhile.
         plantedBug = number
-        for seed in (only ?? 1)...(only ?? seedCount) {
+        for seed in first...(only ?? seedCount) {
             print("seed \(seed)")
-            for world in world.map({ [$0] }) ?? PlayedWorld.ofSeed(seed, playsAll: playsAll) {
+            for world in world.map({ [$0] }) ?? [.contention, .balance] {
                 guard let violation = world.violation(seed) else { continue }
                 print("violated: \(violation)")
                 print("found \(PlanOutcome(failure: violation).symptoms[0])")

@@ -7,15 +7,24 @@ import Simulator
 enum MixedSearch {
     /// A person can still read a scenario of this length.
     private static let stepCountMax = 5
+    /// Of CPU time. Drawn plans take seconds, so one that takes this long is in an endless loop.
+    private static let secondsMax: UInt = 180
 
     /// Nil also for a planted bug's failure that stays too long, and for a plan that also fails
     /// without the bug, so that the search goes on.
     static func finding(of seed: UInt64) -> String? {
         guard let symptom = symptoms(of: .mixed(seed: seed)).first else { return nil }
         guard plantedBug > 0 else { return symptom }
-        guard symptoms(of: .mixed(seed: seed), bug: 0).isEmpty else { return nil }
+        guard symptoms(of: .mixed(seed: seed), bug: 0).isEmpty else {
+            print("note: seed \(seed) also fails without the bug")
+            return nil
+        }
+        let begun = ContinuousClock.now
         let plan = PlanShrinker.shrink(.mixed(seed: seed)) { symptoms(of: $0).contains(symptom) }
+        let seconds = (ContinuousClock.now - begun).components.seconds
+        let faults = plan.steps.map(\.fault.rawValue).joined(separator: ", ")
         print(ScenarioWriter.text(plan))
+        print("note: seed \(seed) shrank in \(seconds) s to \(plan.steps.count) steps [\(faults)]")
         return plan.steps.count <= stepCountMax && symptoms(of: plan, bug: 0).isEmpty
             ? symptom : nil
     }
@@ -31,6 +40,8 @@ enum MixedSearch {
         }
         if child == 0 {
             plantedBug = bug
+            var time = rlimit(rlim_cur: secondsMax, rlim_max: secondsMax + 1)
+            setrlimit(Int32(RLIMIT_CPU.rawValue), &time)
             let text = outcome(of: plan).symptoms.joined(separator: "\n")
             _exit(write(ends[1], text, text.utf8.count) < 0 ? 1 : 0)
         }
@@ -40,6 +51,8 @@ enum MixedSearch {
         while read(ends[0], &byte, 1) == 1 { bytes.append(byte) }
         waitpid(child, &status, 0)
         if [SIGILL, SIGTRAP, SIGABRT].contains(status & 0x7F) { return ["a trap"] }
+        // Such an end is neither a finding nor a clean run.
+        guard status == 0 else { return bug == 0 ? ["its process ended with \(status)"] : [] }
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
     }
 
