@@ -39,6 +39,18 @@ struct SearchTests {
         }
     }
 
+    @Test("lets a step without an effect fail a person's file, and not a seed's")
+    func effects() throws {
+        let drawn = ScenarioWriter.text(.mixed(seed: 1533))
+        let written = drawn.split(separator: "\n").filter { $0 != "require_effects: false" }
+        for (text, passes) in [(drawn, true), (written.joined(separator: "\n"), false)] {
+            let verdict = ChaosVerdict(
+                try read(text), on: .simulated, ChaosObservation(), replay: "")
+            #expect(verdict.isPassed == passes)
+            #expect(ChaosVerdict.junit([verdict]).contains("<failure>") != passes)
+        }
+    }
+
     @Test("draws every workload, link, bound and fault, and at most one that never heals")
     func drawing() {
         let plans = (1...600).map(ChaosScenario.mixed)

@@ -21,6 +21,8 @@ public struct ChaosScenario: Hashable, Sendable {
     public var seed: UInt64
     /// Names of counts that have to occur, so that a regression cannot go stale.
     public var cases: [String] = []
+    /// Whether a step without an effect fails the run. A drawn step often meets nothing.
+    public var requiresEffects = false
 
     /// A plan that bounds no figure: only the invariants have to hold.
     public init(

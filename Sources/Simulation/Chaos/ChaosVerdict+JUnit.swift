@@ -16,12 +16,14 @@ extension ChaosVerdict {
             testCase($0.what, $0.isKept ? nil : $0.finding)
         }
         cases += steps.map {
-            testCase("\($0.name) takes effect", $0.evidence == nil ? "it had none" : nil)
+            let lack = $0.evidence == nil ? "it had none" : nil
+            return testCase("\($0.name) takes effect", requiresEffects ? lack : nil, skipped: lack)
         }
         if let abortReason { cases.append(testCase("the run is not aborted", abortReason)) }
+        let idleCount = requiresEffects ? steps.count { $0.evidence == nil } : 0
         let failed =
             promises.count { !$0.isKept } + figures.count { !$0.isKept }
-            + steps.count { $0.evidence == nil } + (abortReason == nil ? 0 : 1)
+            + idleCount + (abortReason == nil ? 0 : 1)
         return
             "<testsuite name=\"\(Markup.text("\(scenario) \(backend)"))\" tests=\"\(cases.count)\" "
             + "failures=\"\(failed)\">\n\(cases.joined(separator: "\n"))\n</testsuite>"

@@ -119,6 +119,8 @@ public struct ChaosVerdict: Codable, Sendable {
     public let promises: [Promise]
     public let figures: [Figure]
     public let steps: [Step]
+    /// Whether a step without evidence fails the run.
+    public let requiresEffects: Bool
     public let leaders: [Leader]
     public let breakers: [Breaker]
     public let seconds: [Second]
@@ -172,14 +174,14 @@ public struct ChaosVerdict: Codable, Sendable {
         }
         self.promises = promises
         self.figures = figures
-        self.steps = steps
+        (self.steps, requiresEffects) = (steps, scenario.requiresEffects)
         leaders = seen.leaders.map {
             Leader(node: $0.node, sinceMilliseconds: $0.at.wholeMilliseconds)
         }
         seconds = Self.seconds(scenario.load.duration, seen.traffic)
         isPassed =
             seen.abortReason == nil && promises.allSatisfy(\.isKept) && figures.allSatisfy(\.isKept)
-            && steps.allSatisfy { $0.evidence != nil }
+            && steps.allSatisfy { $0.evidence != nil || !scenario.requiresEffects }
     }
 
     private static func promises(_ violations: [String], unchecked: [String]) -> [Promise] {

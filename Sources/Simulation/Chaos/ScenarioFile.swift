@@ -22,7 +22,7 @@ public enum ScenarioFile {
             file: file, text: text,
             keys: [
                 "about", "expect", "cluster", "load", "steps", "hypothesis", "abort", "recovery",
-                "seed", "cases",
+                "seed", "cases", "require_effects",
             ], guide: "Chaos/README.md")
         let described = try ClusterReader.read(root, file: file, resolve)
         let (load, workloads) = try readLoad(root)
@@ -46,6 +46,7 @@ public enum ScenarioFile {
         scenario.hypothesis = try readHypothesis(root, load)
         scenario.aborts = try readAborts(root)
         scenario.recovery = try root.duration("recovery", else: .seconds(10))
+        scenario.requiresEffects = try root.flag("require_effects", else: true)
         if root.has("cases") {
             scenario.cases = try root.list("cases", expecting: "names of a verdict's counts") { $0 }
         }

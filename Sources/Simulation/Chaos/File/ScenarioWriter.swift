@@ -20,6 +20,7 @@ public enum ScenarioWriter {
         let tail: Pairs = [
             ("cases", list(plan.cases.map(scalar))), ("hypothesis", list(hypothesis) ?? "[]"),
             ("abort", list(aborts)), ("recovery", PlanTime.text(plan.recovery)),
+            ("require_effects", plan.requiresEffects ? nil : "false"),
         ]
         let load = lines(pairs(plan.load)) + block("workloads", plan.load.workloads.map(entry))
         let parts: [[String]] = [
