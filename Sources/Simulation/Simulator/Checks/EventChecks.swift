@@ -17,8 +17,6 @@ final class EventChecks {
     /// Older payments may have events that expired before they were listed.
     private var horizon = Timestamp(milliseconds: 0)
     private var lastListing = Timestamp(milliseconds: 0)
-    /// The shop's newest event when the last copy opened. A copy repeats no earlier delivery.
-    private var newestAtOpening: UInt64?
     private var lastOpening = Timestamp(milliseconds: 0)
     private var isOpen = false
     /// From then on no restore can undo a listed event.
@@ -65,13 +63,12 @@ final class EventChecks {
 
     func willRestore() { shop?.stop() }
 
-    func didRestore() {
-        (newestAtOpening, lastOpening) = (.max, run.calendar.now)
-        shop?.newestEvent { [self] in newestAtOpening = $0 ?? 0 }
-    }
+    func didRestore() { lastOpening = run.calendar.now }
 
     func finish() throws {
-        try run.desk.wait("the shop's back office") { isOpen && shop?.isDone != false }
+        try run.desk.wait("the shop's back office", why: { shop?.lastRetry ?? "" }) {
+            isOpen && shop?.isDone != false
+        }
         isFinished = true
         try list()
     }
@@ -104,7 +101,7 @@ final class EventChecks {
     /// Whether the shop's server must get an unbroken sequence, which makes the list needless. A
     /// restore leaves a gap in the numbers, and so do events that expire within one jump.
     private var getsAllEvents: Bool {
-        shop != nil && newestAtOpening == nil && horizon <= run.world.parameters.wallStart
+        shop != nil && run.operations.restoreCount == 0 && horizon <= run.world.parameters.wallStart
     }
 
     func violations(in books: Books) throws -> [String] {
@@ -135,14 +132,16 @@ final class EventChecks {
         return book.violations(newest: newest, payments: payments)
     }
 
+    /// A copy owes the events that its original had not delivered, and those of its adoption.
     private func deliveryFaults() throws -> [String] {
-        var missing = listed[0].keys.filter { $0 > newestAtOpening ?? book.first ?? 0 }.sorted()
+        var missing = listed[0].keys.filter { $0 > book.first ?? 0 }.sorted()
         try awaitDeliveries {
             missing.removeAll { book.bodies[listed[0][$0]?.id ?? ""] != nil }
             return missing.isEmpty
         }
+        let names = missing.prefix(5).map { "\($0) \(listed[0][$0]?.type ?? "")" }
         return book.faults.map { "P8 \($0)" }
-            + (missing.isEmpty ? [] : ["P8 the listed events \(missing.prefix(5)) never came"])
+            + (missing.isEmpty ? [] : ["P8 the listed events \(names) never came"])
     }
 
     private func awaitDeliveries(_ areDone: () -> Bool) throws {

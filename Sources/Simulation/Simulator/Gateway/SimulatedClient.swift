@@ -85,6 +85,11 @@ package final class SimulatedClient {
         contention = SeededRandom(seed: contentionSeed)
     }
 
+    /// Its open request and its payment's last status; nil once it is done.
+    var openWork: String? {
+        currentRequest.map { "\($0.key ?? $0.path), \(records.last?.statuses.last ?? "new")" }
+    }
+
     package func start() {
         beginPayment()
     }

@@ -23,6 +23,7 @@ final class SimulatedShop {
     private(set) var isDone = false
     /// Whether the server for events is known.
     private(set) var isListening = false
+    private(set) var lastRetry = ""
     /// Counts the calls of `stop`: an answer to an earlier request is dropped.
     private var stopCount = 0
 
@@ -181,9 +182,10 @@ final class SimulatedShop {
             switch answer.reply {
             case .done(let account)?: completed(account)
             // An earlier try that had no answer has done it.
-            case .refused(.keyHasEnded)?: completed(nil)
+            case .refused(.keyHasEnded)?, .refused(.keyIsTaken)?: completed(nil)
             // The nodes' files have not become an account yet, or a try was lost.
             case .refused?, .tooOld?, .unavailable?, nil:
+                lastRetry = "a change of keys got \(answer.reply.map { "\($0)" } ?? "no answer")"
                 schedule(after: .seconds(1)) { [unowned self] in
                     change(command, completed)
                 }
@@ -221,6 +223,7 @@ final class SimulatedShop {
             {
                 return completed(response.status, json)
             }
+            lastRetry = "\(request.path) got \(answer.response?.status.description ?? "no answer")"
             let pause = Int64.random(in: 300...2500, using: &random)
             schedule(after: .milliseconds(pause)) { [unowned self] in
                 send(request, completed)
@@ -236,14 +239,6 @@ final class SimulatedShop {
             schedule(after: .milliseconds(50), look)
         }
         schedule(after: .milliseconds(5), look)
-    }
-
-    /// The number of the merchant's newest event; nil when no node tells.
-    func newestEvent(_ completed: @escaping (UInt64?) -> Void) {
-        call("GET", "/v1/events", "limit=1") { _, json in
-            guard case .array(let events)? = json["data"] else { return completed(nil) }
-            completed(events.first?["id"]?.text.flatMap { EventID($0) }?.number)
-        }
     }
 }
 

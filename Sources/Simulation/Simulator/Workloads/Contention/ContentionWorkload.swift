@@ -84,7 +84,9 @@ final class ContentionWorkload: Workload {
         stopBystanders()
         while !group.isDone {
             let before = group.paymentCount
-            try run.desk.wait("the clients") { group.isDone || group.paymentCount > before }
+            try run.desk.wait("the clients", why: { "\(group.clients.compactMap(\.openWork))" }) {
+                group.isDone || group.paymentCount > before
+            }
         }
         try run.desk.wait("the rivals") {
             rivals.allSatisfy(\.isDone) && lookers.allSatisfy(\.isDone)

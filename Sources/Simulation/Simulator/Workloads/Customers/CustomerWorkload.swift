@@ -15,7 +15,10 @@ final class CustomerWorkload: Workload {
 
     func willRestore() { customers.beginNewHistories() }
 
-    func finish() throws { try run.desk.wait("the customers' requests") { customers.isDone } }
+    func finish() throws {
+        func why() -> String { "\(customers.clients.compactMap(\.openWork).prefix(3))" }
+        try run.desk.wait("the customers' requests", why: why) { customers.isDone }
+    }
 
     func violations(in books: Books) throws -> [String] {
         let end = run.world.elapsed + customers.audit(at: run.gateway.servingNodes)
