@@ -170,7 +170,7 @@ final class GrowthMerchants {
 
     private func eventViolations(of merchant: Merchant, _ payments: [Payment]) throws -> [String] {
         guard let book = merchant.hooks?.book else { return [] }
-        // A copy repeats no earlier delivery, and leaves a gap in the numbers.
+        // A copy leaves a gap in the numbers.
         guard run.operations.restoreCount == 0 else { return book.faults.map { "P8 \($0)" } }
         let last = try merchant.shop.client.get("/v1/events", "limit=1")["data"]?.elements.first
         let listed = last?["id"]?.text.flatMap { EventID($0) }?.number

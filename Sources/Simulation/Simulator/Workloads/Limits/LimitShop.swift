@@ -208,11 +208,8 @@ final class LimitShop {
         hooks.trouble = .failing
         run.world.schedule(after: .seconds(3)) { hooks.trouble = nil }
         let ids = try make("products", (0...DeliveryProgress.waitingCountMax).map { "name=P\($0)" })
-        let restoreCount = run.operations.restoreCount
         hasReachedLimit = hooks.troubledCount > 0
         return { [run] _ in
-            // A copy repeats no earlier delivery.
-            guard run.operations.restoreCount == restoreCount else { return nil }
             try run.desk.wait("the backlog of events", why: { "\(told.count) have come" }) {
                 told.isSuperset(of: ids)
             }
