@@ -44,7 +44,12 @@ struct CustomerCopy: Sendable {
     func refresh(_ foreign: String, listed: JSONValue? = nil) async throws(SourceFault) -> Tally {
         let id = CustomerID(stem: owner.stem(ofImported: foreign))
         return try await source.holding(id) { () throws(SourceFault) in
-            let read = try await read(foreign, listed: await source.wasHeld(id) ? nil : listed)
+            // A credit that the original has moved, and a restore has lost, shows in no balance.
+            let handover: Handover? = await replica.stored(id.stem)
+            let mayLackCredit = await replica.restoration() != nil && handover?.state == .done
+            let read = try await read(
+                foreign, listed: await source.wasHeld(id) ? nil : listed,
+                withTransactions: mayLackCredit)
             if read.isDeleted { return try await delete(id) }
             return await isOwn(read) ? Tally() : try await store(mirror(of: read))
         }
@@ -345,6 +350,10 @@ struct CustomerCopy: Sendable {
             // A restore has lost the handover of this one.
             let known: Subscription? = await replica.stored(id.stem)
             if known?.custody ?? .source == .source { handover.due = source.now }
+        }
+        // An event was lost, and only the handover's steps book a moved customer's balance.
+        if !isMirror, !isForced, let balance = mirror.balance, balance != handover.copiedBalance {
+            handover.due = min(handover.due ?? source.now, source.now)
         }
         if handover != old {
             handover.version = (old?.version ?? 0) + 1

@@ -34,6 +34,8 @@ package actor MoverService: MoverRole {
         var workerCount = 0
         var waiting: ArraySlice<CustomerID> = []
         var known: Set<CustomerID> = []
+        /// Those that are read even if they are not due.
+        var declined: Set<CustomerID> = []
     }
 
     /// Due handovers of one owner at a time. Its payments wait behind their calls.
@@ -85,18 +87,42 @@ package actor MoverService: MoverRole {
         }
     }
 
+    package nonisolated func committed(_ events: [ShardEvent]) {
+        for event in events {
+            switch event {
+            case .recordChanged(.invoice(let invoice), .invoicePaymentFailed?),
+                .recordTold(.invoice(let invoice), .invoicePaymentFailed):
+                onLoop { service in _ = Task { await service.seekNewCard(for: invoice) } }
+            default: continue
+            }
+        }
+    }
+
+    /// The payer may have replaced the failed card at Stripe, in an event that never came. Nothing
+    /// is stored for this read, as the invoice's next failure repeats it.
+    private func seekNewCard(for invoice: Invoice) async {
+        guard let move: Move = await shard.replica.stored(invoice.owner.moveID.stem),
+            shard.host.clusterVersion.supports(.adoptionFacts), let id = invoice.payment,
+            await shard.replica.payment(id)?.attempts.last?.trace.link == move.link
+        else { return }
+        await follow(invoice.customer, of: invoice.owner, isDeclined: true)
+    }
+
     /// A handover that stays due is retried by the scheduler, and counts as overdue billing.
-    private func follow(_ id: CustomerID, of owner: MerchantMode) async {
+    private func follow(_ id: CustomerID, of owner: MerchantMode, isDeclined: Bool = false) async {
         guard isOpen, let move: Move = await shard.replica.stored(owner.moveID.stem) else { return }
+        if isDeclined { backlogs[owner, default: Backlog()].declined.insert(id) }
         guard backlogs[owner, default: Backlog()].known.insert(id).inserted else { return }
         backlogs[owner]?.waiting.append(id)
         guard backlogs[owner]?.workerCount ?? 0 < Self.followedCountMax else { return }
         backlogs[owner]?.workerCount += 1
         let source = source(of: move)
         while !shard.hasEnded, let id = backlogs[owner]?.waiting.popFirst() {
+            let isWanted = backlogs[owner]?.declined.remove(id) != nil
             try? await source.holding(id) { () throws(SourceFault) in
-                let handover: Handover? = await shard.replica.stored(id.stem)
-                guard let due = handover?.due, due <= source.now else { return }
+                guard let handover: Handover = await shard.replica.stored(id.stem) else { return }
+                let now = source.now
+                guard isWanted || handover.due.map({ $0 <= now }) == true else { return }
                 try await CustomerHandover(id, source)?.advance()
             }
             backlogs[owner]?.known.remove(id)

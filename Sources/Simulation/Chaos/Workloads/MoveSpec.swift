@@ -18,6 +18,7 @@ extension WorkloadSpec {
                 "force",
                 .words([
                     "late_registration", "canceled_before_mark", "failed_read", "change_behind",
+                    "lost_events",
                 ]),
                 "rare cases that an aimed move brings about"),
         ], sizeMax: 20, weight: 5,

@@ -10,6 +10,8 @@ final class ShopClient {
     var random: SeededRandom
     /// The statuses beside 200 that a request may end with.
     var refusals = [400, 402]
+    /// The statuses beside 409 after which a request is sent again.
+    var retried = [429, 503]
     private var keyCount = 0
     private(set) var openCount = 0
     /// Called for each new request. Its result gets the status of each try: nil if it is repeated.
@@ -75,7 +77,7 @@ final class ShopClient {
     }
 
     private func asksForRetry(_ response: APIResponse) -> Bool {
-        guard response.status == 409 else { return [429, 503].contains(response.status) }
+        guard response.status == 409 else { return retried.contains(response.status) }
         return !response.namesAdoptedPayment
     }
 

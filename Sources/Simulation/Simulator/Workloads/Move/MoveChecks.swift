@@ -65,7 +65,9 @@ struct MoveChecks {
     }
 
     private var cardFaults: [String] {
-        stripe.stripe.savedCards.filter { $0.id == shop.newCard && $0.payments.isEmpty }
+        // Without an event, the old card pays for as long as it can.
+        if shop.hasOldCard, office.run.scenario.has(.noticesNever) { return [] }
+        return stripe.stripe.savedCards.filter { $0.id == shop.newCard && $0.payments.isEmpty }
             .map { "P1 \($0.id) became the default at Stripe, and was never charged" }
     }
 
@@ -142,7 +144,7 @@ struct MoveChecks {
 
     private var chargeFaults: [String] {
         let charged = checks.charges.values.joined().reduce(0) { $0 + $1.captured }
-        let due = books.invoices.filter { !checks.isOwedAgain($0) }.compactMap {
+        let due = books.invoices.filter { !checks.isOwedAgain($0) && !isGivenUp($0) }.compactMap {
             $0.finalization?.amountDue
         }.reduce(0, +)
         let unpaid = books.invoices.filter { $0.status == .open }
@@ -150,6 +152,17 @@ struct MoveChecks {
         return charged == due
             ? checks.strays
             : ["P2 the gateway has charged \(charged) for invoices of \(due)" + unpaid.joined()]
+    }
+
+    /// Whether the shop's cancellation has ended the retries of a renewal that a fault had met.
+    /// The shop waits for them, but other workloads let days pass too.
+    private func isGivenUp(_ invoice: Invoice) -> Bool {
+        guard !office.isUndisturbed, invoice.status == .open, invoice.collection == .none,
+            !office.witness.wasMissed(invoice)
+        else { return false }
+        return shop.sold.contains {
+            $0.canceledAt != nil && subscription($0)?.id == invoice.subscription
+        }
     }
 
     /// The shop's own changes carry no marker. A new endpoint has no id before its call.

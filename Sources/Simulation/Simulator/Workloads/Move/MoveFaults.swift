@@ -11,6 +11,7 @@ final class MoveFaults {
         case canceledBeforeMark = "canceled_before_mark"
         case failedRead = "failed_read"
         case changeBehind = "change_behind"
+        case lostEvents = "lost_events"
     }
 
     private enum Fault: String, CaseIterable {

@@ -145,6 +145,7 @@ final class MoveWorkload: Workload, @unchecked Sendable {
             try live(days: draw(8...12))
         }
         faults.count = 0
+        if faults.forces(.lostEvents) { try loseCredit() }
     }
 
     func didRestore() {
@@ -164,9 +165,16 @@ final class MoveWorkload: Workload, @unchecked Sendable {
             try office.closeWindow()
         }
         if faults.forces(.failedRead) { try faults.failReadsAfterEvent() }
+        if faults.forces(.lostEvents) {
+            faults.count = 0
+            shop.replaceCard(removesOld: true)
+            stripe.loseEvents()
+        }
         // Without changes, so that every planned end comes.
         for days: Int64 in [16, 16, 1] { try pass(days: days) }
         try collect()
+        // Only a copy shows a credit for which Stripe has sent no event.
+        if run.scenario.has(.noticesNever) { try move("kind=copy") {} }
         // No later read at Stripe may have changed the other two.
         try reusedPlan?.awaitCorrection()
         try readAudit()
@@ -282,6 +290,8 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         faults.count = 0
         var books = try BillingBooks.read(office.scope, run)
         for _ in 0..<14 where books.invoices.contains(where: { $0.status == .open }) {
+            // Seconds of declines would otherwise use up weeks of retries.
+            if run.scenario.has(.acquirerDeclining) { try run.awaitCalm() }
             books = try pass(days: 1)
         }
     }
@@ -344,6 +354,20 @@ final class MoveWorkload: Workload, @unchecked Sendable {
             return endpoint["status"] == "enabled" || relay?["status"]?.text == "on"
         }
         if old != nil { shop.catchUp() }
+    }
+
+    /// After the payer's first renewal, which reads its balance at Stripe a last time.
+    private func loseCredit() throws {
+        try pass(days: 32)
+        try run.operations.backUp()
+        var order = RestoreOrder()
+        order.whileArchiveIsDown = { [self] in
+            shop.creditSteady()
+            try rest()
+            try readAudit()
+        }
+        try run.operations.restore(order)
+        office.count("credit_lost_by_restore")
     }
 
     private func readAudit() throws {

@@ -1,3 +1,4 @@
+import Chaos
 import Primitives
 import WebWire
 
@@ -49,6 +50,7 @@ final class MovingShop {
     private(set) var oldEndpoint = ""
     /// The card that has become the steady subscriber's default at Stripe.
     private(set) var newCard: String?
+    private(set) var hasOldCard = true
     /// A subscriber without credits or changes, the last of `credits`.
     private var steady: String { credits.last?.customer ?? "" }
     /// A lead of the test clock that the cluster is known to have.
@@ -65,6 +67,9 @@ final class MovingShop {
 
     init(_ office: BillingOffice, _ stripe: WatchedStripe) {
         (self.office, self.stripe) = (office, stripe)
+        // Stripe's errors reach the shop: a refused key as 502.
+        if office.run.scenario.has(.acquirer401) { office.client.retried.append(502) }
+        if office.run.scenario.has(.acquirer500) { office.client.refusals.append(500) }
         // Days pass between two attempts here, after which an endpoint that has failed is disabled.
         let hooks = SimulatedHooks(gateway.world, name: "move", failureCountMax: 0)
         hooks.didReceive = { [unowned self] in hear($0) }
@@ -147,16 +152,21 @@ final class MovingShop {
     }
 
     /// The steady subscriber chooses a new card in Stripe's portal, and may remove the old one.
-    func replaceCard() {
+    func replaceCard(removesOld: Bool = false) {
         let settings = stripe.call("GET", "customers/\(steady)")["invoice_settings"]
         let new = make("payment_methods/pm_card_mastercard/attach", "customer=\(steady)")
         make("customers/\(steady)", "invoice_settings[default_payment_method]=\(new)")
-        newCard = new
-        guard draw(0...1) == 0, let old = settings["default_payment_method"].text else {
+        (newCard, hasOldCard) = (new, !removesOld && draw(0...1) != 0)
+        guard !hasOldCard, let old = settings["default_payment_method"].text else {
             return office.count("default_changed_at_stripe")
         }
         office.count("card_replaced_at_stripe")
         make("payment_methods/\(old)/detach", "")
+    }
+
+    func creditSteady() {
+        make("customers/\(steady)/balance_transactions", "amount=-100&currency=usd")
+        credits[credits.count - 1].amount -= 100
     }
 
     /// Sends a request before a run, and again with its idempotency key after it. A second credit
@@ -185,7 +195,7 @@ final class MovingShop {
     /// Runs the world until the answer is there, and returns its id; nil for a refusal.
     private func post(_ path: String, _ form: String, key: String?) throws -> String? {
         let answer = try office.ask(path, form, key: key)
-        let id = answer["id"]?.text
+        let id = answer["id"]?.text ?? (answer.hasActed ? "unknown" : nil)
         gateway.world.note(
             "the shop: \(path) \(form): \(id ?? answer["error"]?["message"]?.text ?? "")")
         return id
@@ -229,7 +239,7 @@ final class MovingShop {
             // Stripe does not know the repetition of a deletion.
             let there = stripe.call("GET", "subscriptions/\(one.id)")
             let isDeleted = there["status"] == "canceled" && there["cancel_at"] == .null
-            guard answer["error"] == nil || kind == 2 && isDeleted else {
+            guard answer.hasActed || kind == 2 && isDeleted else {
                 return office.count("shop_refused")
             }
             office.count(["shop_canceled_later", "shop_changed", "shop_canceled"][Int(kind)])
@@ -329,8 +339,8 @@ final class MovingShop {
             return credits[place].amount += amount
         }
         client.send("POST", "/v1/" + path, form) { [self] answer in
-            office.count(answer["error"] == nil ? "shop_credited" : "shop_refused")
-            if answer["error"] == nil { credits[place].amount += amount }
+            office.count(answer.hasActed ? "shop_credited" : "shop_refused")
+            if answer.hasActed { credits[place].amount += amount }
         }
     }
 
@@ -389,5 +399,12 @@ final class MovingShop {
 
     private func draw(_ range: ClosedRange<Int64>) -> Int64 {
         Int64.random(in: range, using: &client.random)
+    }
+}
+
+extension JSONText {
+    /// The simulated Stripe makes a change before it answers 500, as its dashboard would show.
+    fileprivate var hasActed: Bool {
+        self["error"] == nil || self["error"]?["message"]?.text == "An unknown error occurred."
     }
 }

@@ -60,6 +60,9 @@ final class WatchedStripe: @unchecked Sendable {
         return response
     }
 
+    /// Drops the events of the dashboard's changes of this instant.
+    func loseEvents() { unsent = [] }
+
     /// At most a hundred, the oldest first.
     func list(_ path: String, _ query: String) -> [JSONValue] {
         call("GET", path, query + "&limit=100")["data"].elements.reversed()
