@@ -96,6 +96,13 @@ struct BillingBooks: Sendable {
         }
     }
 
+    /// Whether an invoice is to be tried, and no issuer has declined it yet.
+    var awaitsFirstAnswer: Bool {
+        invoices.contains {
+            if case .scheduled = $0.collection { $0.attemptCount == 0 } else { false }
+        }
+    }
+
     /// Something that is under way or due; nil at rest.
     ///
     /// - Parameter isInDoubt: whether invoices may wait for a restore's window of doubt.

@@ -184,12 +184,7 @@ final class BillingOffice {
         var open: String? { books.unfinished(isInDoubt: false) }
         var hourCount = 0
         // Another workload's outage may have put off an attempt of those days.
-        var isPutOff: Bool {
-            guard !isUndisturbed, hourCount < 3 else { return false }
-            return books.invoices.contains {
-                if case .scheduled = $0.collection { $0.attemptCount == 0 } else { false }
-            }
-        }
+        var isPutOff: Bool { !isUndisturbed && hourCount < 3 && books.awaitsFirstAnswer }
         try run.desk.wait("the last renewals", why: { open ?? "" }) {
             if books.invoices.contains(where: { $0.collection == .held }) { reopenWindow() }
             let isReopened = reopeningCount > 0 && isInDoubt
@@ -212,6 +207,7 @@ final class BillingOffice {
             for one in part { client.send("DELETE", "/v1/subscriptions/\(one.id)", "") }
             try awaitAnswers()
         }
-        try rest()
+        // A cancellation during another workload's days leaves overdue periods to collect.
+        if try rest().awaitsFirstAnswer { _ = try readAtRest() }
     }
 }

@@ -22,10 +22,7 @@ final class BillingShop {
     init(_ office: BillingOffice) { self.office = office }
 
     func open() throws {
-        for interval in ["day", "week"] {
-            subscribe(every: interval)
-            try office.awaitAnswers()
-        }
+        for interval in ["day", "week"] { try addSubscriber(every: interval) }
         subscribe(every: "month")
         subscribe(every: "month", "&trial_period_days=14")
         subscribe(every: "week")
@@ -34,6 +31,11 @@ final class BillingShop {
         for _ in 0..<2 { subscribe(every: "day") }
         try office.awaitAnswers()
         (quitters, sold) = (Array(sold[count...]), Array(sold[..<count]))
+    }
+
+    func addSubscriber(every interval: String) throws {
+        subscribe(every: interval)
+        try office.awaitAnswers()
     }
 
     /// Cancels one at once, and one for the end of its period.

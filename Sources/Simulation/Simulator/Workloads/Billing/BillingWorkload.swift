@@ -20,14 +20,21 @@ final class BillingWorkload: Workload {
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.plan, self.run, office) = (plan, run, BillingOffice(plan, run))
         shop = BillingShop(office)
+        if deleted != nil { run.keepBackups() }
     }
 
     var counts: [String: Int] { office.counts }
     private var losesChanges: Bool { plan.options.flag("loses_changes") }
+    private var deleted: DeletedSubscriber? {
+        plan.options.number("late_drafts").map {
+            DeletedSubscriber(office: office, periodCount: $0)
+        }
+    }
 
-    func open() throws { try shop.open() }
+    func open() throws { try deleted == nil ? shop.open() : shop.addSubscriber(every: "day") }
 
     func play() throws {
+        if let deleted { return try deleted.play() }
         let late = (max(3, plan.size / 2)..<max(3, plan.size)).filter { _ in plan.isAimed }
         let restoreStep = office.client.pick(late)
         for step in 0..<plan.size {
@@ -61,7 +68,9 @@ final class BillingWorkload: Workload {
     }
 
     func violations(in books: Books) throws -> [String] {
-        let checks = BillingChecks(try office.readAll(), books, office)
+        let own = try office.readAll()
+        let checks = BillingChecks(own, books, office)
+        found += deleted?.violations(in: own) ?? []
         let host = plan.options.flag("journal") ? "journal" : "files"
         let link = run.counterparts.processor(ofLink: 0)?.link.name ?? host
         for name in checks.cases + ["link_\(link)"] { office.count(name) }
@@ -83,9 +92,14 @@ final class BillingWorkload: Workload {
         try office.pass(days: 1)
     }
 
+    /// Other clients retry with idempotency keys, which last for a day of civil time. Beside them
+    /// the test clock makes up most of the three days.
     private func stayDown() throws {
         office.count("three_days_down")
-        run.calendar.skip(.seconds(3 * 86_400))
+        let isAlone = run.isAlone(plan) && !run.scenario.steps.contains(where: \.isPermanent)
+        let hours: Int64 = isAlone ? 72 : run.world.skippedTime == .zero ? 12 : 0
+        run.calendar.skip(.seconds(hours * 3600))
+        if !isAlone { try run.calendar.pass(hours: 72 - hours) }
         try office.rest()
     }
 

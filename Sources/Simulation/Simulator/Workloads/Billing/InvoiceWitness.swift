@@ -13,6 +13,9 @@ final class InvoiceWitness: @unchecked Sendable {
     private var missed: [SubscriptionID?: Set<InvoiceID>] = [:]
     /// The invoices with an attempt that a card's stop or its limit of declines has prevented.
     private(set) var stopped: Set<InvoiceID> = []
+    private(set) var isLimitReached = false
+    /// The customers with an ended subscription that still lacks late drafts.
+    private(set) var drafting: Set<CustomerID> = []
     /// The subjects of all breaks, also of those that the operator has ended.
     private(set) var reported: Set<String> = []
     /// The payments of invoices that have had a step. The reader removes those at rest.
@@ -41,6 +44,13 @@ final class InvoiceWitness: @unchecked Sendable {
         for case .recordChanged(.subscription(let one), .subscriptionDeleted?) in events {
             missed[one.id] = nil
         }
+        for case .recordChanged(.subscription(let one), _) in events where one.status.ended != nil {
+            if one.isWaiting {
+                drafting.insert(one.customer)
+            } else {
+                drafting.remove(one.customer)
+            }
+        }
         var ends: [SubscriptionID?: Timestamp] = [:]
         for case .recordChanged(.subscription(let one), _) in events
         where one.cancellationDetails.reason == "cancellation_requested" && one.cancellation == nil
@@ -50,6 +60,7 @@ final class InvoiceWitness: @unchecked Sendable {
         for case .recordChanged(.invoice(let one), _) in events {
             if let payment = one.payment { invoices[payment] = one }
             if [.cardStopped, .limitReached].contains(one.obstacle) { stopped.insert(one.id) }
+            if one.obstacle == .limitReached { isLimitReached = true }
             if let end = ends[one.subscription], one.status == .draft, one.reason == .cycle,
                 one.period.end.advanced(byMilliseconds: 3_600_000) <= end
             {

@@ -20,6 +20,9 @@ final class RefusalWorkload: Workload {
     private let faults: [RenewalFault?]
     private var settled: BillingBooks?
 
+    /// A link may take this long to come back after a fault.
+    private static let linkRecovery = Duration.seconds(15)
+
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.plan, self.run, office) = (plan, run, BillingOffice(plan, run))
         payers = RefusedPayers(office, code: ResponseCode(plan.options["code"] ?? "") ?? .lostCard)
@@ -59,8 +62,7 @@ final class RefusalWorkload: Workload {
         for _ in 0..<5 where try !office.isUndisturbed && payers.hasUnpaidPage(in: office.readAll())
         {
             try run.awaitCalm()
-            // A link may take this long to come back.
-            try run.world.run(for: .seconds(15))
+            try run.world.run(for: Self.linkRecovery)
             try payers.recover()
             try office.rest()
         }
@@ -99,8 +101,10 @@ final class RefusalWorkload: Workload {
             decline([:])
         }
         try live(under: plan.isAimed ? office.client.pick([.crash, .partition]) : nil)
-        for _ in 0..<3 where try !office.isUndisturbed && !payers.areStopped(in: Books.read(run)) {
+        for round in 0..<4
+        where try !office.isUndisturbed && !payers.areStopped(in: Books.read(run)) {
             try run.awaitCalm()
+            if round > 0 { try run.world.run(for: Self.linkRecovery) }
             try office.closeWindow()
             try live(under: nil)
         }

@@ -1,4 +1,5 @@
 import Acquirer
+import Chaos
 import ISO8583
 import ISO8583Connector
 import Payments
@@ -278,7 +279,9 @@ final class RefusedPayers {
     }
 
     private func expect(_ isKept: Bool, _ payer: Payer, _ fault: String) {
-        guard !isKept, !hasLostWork else { return }
+        // A step's declines of other customers count for the payers' new card too.
+        let isBarred = office.run.scenario.has(.acquirerDeclining) && office.witness.isLimitReached
+        guard !isKept, !hasLostWork, !isBarred else { return }
         violations.append("P9 \(payer.subscription) (\(payer.way.rawValue)) \(fault)")
     }
 }
