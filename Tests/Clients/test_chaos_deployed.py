@@ -141,7 +141,10 @@ def test_refusals_change_nothing(shop: Site) -> None:
     assert "mode: test" in error["remedy"]
     before = shop.run("sunny merchants list")
     shop.write("{fault: kill, target: leader, at: 1s, for: 1s}")
+    (shop.folder / "typo.yaml").write_text("faults:\n  kill: {do: [touch, a], undo: [rm a]}")
     for old, new, words in [
+        ("faults/systemd", "typo", "no executable program"),
+        ("--yes", "--yes --junit nowhere/a.xml", "no report can be written"),
         ("--allow-live", "", "live links: acquirer"),
         ("--yes", "", "was not confirmed"),
         ("systemd.yaml --yes", "kubernetes.yaml", "undo: kubectl"),

@@ -32,7 +32,7 @@ def folder(module_path: Path) -> Path:
 
 
 def scenario(folder: Path, files: str, rest: str = "") -> Path:
-    path = folder / "mine.yaml"
+    path = folder / "mine.yml"
     path.write_text(
         f"about: a\nexpect: b\ncluster: {{files: {{{files}}}}}\n"
         f"load: {{rate: 1/s, duration: 20s, webhooks: false}}\n{rest}\n"
@@ -59,7 +59,7 @@ def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        ("nodes: [nowhere.yaml]", "nowhere.yaml"),
+        ("nodes: [nowhere.yaml]", "mine.yml:3: cluster.files"),
         ("nodes: [wrong.yaml]", "wrong.yaml:2"),
         ("nodes: [shop/eu-1/node.yaml, shop/eu-1/node.yaml]", "named twice"),
         (NODES + ", routing: wrong.yaml", "wrong.yaml:2"),

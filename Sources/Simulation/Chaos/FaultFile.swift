@@ -6,10 +6,14 @@ public struct FaultFile: Sendable {
     public struct Commands: Hashable, Sendable {
         public let begin: [String]
         public let undo: [String]
+        /// The file and line of the two.
+        public let place: String
 
         /// Replaces each argument that is a placeholder, such as `{node}`.
         public func filled(with values: [String: String]) -> Commands {
-            Commands(begin: begin.map { values[$0] ?? $0 }, undo: undo.map { values[$0] ?? $0 })
+            Commands(
+                begin: begin.map { values[$0] ?? $0 }, undo: undo.map { values[$0] ?? $0 },
+                place: place)
         }
     }
 
@@ -40,7 +44,8 @@ public struct FaultFile: Sendable {
             let section = try faults.section(fault.rawValue, keys: ["do", "undo"])
             entries[fault] = Commands(
                 begin: try Self.read("do", of: fault, section),
-                undo: try Self.read("undo", of: fault, section))
+                undo: try Self.read("undo", of: fault, section),
+                place: faults.place(of: fault.rawValue))
         }
     }
 
@@ -80,8 +85,9 @@ public struct FaultFile: Sendable {
     }
 
     /// Throws unless a deployed cluster can play the scenario with these commands.
-    public func check(_ scenario: ChaosScenario) throws(CommandFailure) {
-        let (file, load) = (scenario.path ?? scenario.name, scenario.load)
+    func check(
+        _ scenario: ChaosScenario, file: String, _ root: ConfigurationSection
+    ) throws(CommandFailure) {
         let elsewhere = "remove it, or play it in virtual time: sunny chaos run"
         for step in scenario.steps {
             let place = "\(file):\(step.line)"
@@ -94,16 +100,18 @@ public struct FaultFile: Sendable {
                     remedy: "write them into the file of --faults; see \(Self.guide)")
             }
         }
+        guard scenario.cases.isEmpty else {
+            throw root.failure("cases", "a deployed cluster counts no cases", remedy: elsewhere)
+        }
+        let load = scenario.load
         let keys = [
-            ("load.workloads", !load.workloads.isEmpty), ("load.devices", load.deviceCount > 0),
-            ("load.subscriptions", load.subscriptionCount > 0),
-            ("load.stored", load.storedMegabytes > 0), ("cases", !scenario.cases.isEmpty),
-            ("a load.rate of 0", load.paymentsInTenSeconds == 0),
+            ("workloads", !load.workloads.isEmpty), ("devices", load.deviceCount > 0),
+            ("subscriptions", load.subscriptionCount > 0), ("stored", load.storedMegabytes > 0),
+            ("rate", load.paymentsInTenSeconds == 0),
         ]
         guard let (key, _) = keys.first(where: \.1) else { return }
-        throw CommandFailure(
-            .badConfiguration, "a deployed cluster gets only card payments, and not \(key)",
-            at: file, remedy: elsewhere)
+        throw try root.section("load", keys: nil).failure(
+            key, "a deployed cluster gets only card payments, at a rate above 0", remedy: elsewhere)
     }
 }
 
@@ -113,6 +121,7 @@ extension ChaosStep {
         if fault.subject == .connections, target == .acquirer || from == .acquirer {
             return "on a deployed cluster, \(fault.rawValue) is only possible between nodes"
         }
+        if isPermanent { return "only virtual time checks the payments under `for: ever`" }
         guard count != nil || messages != nil || code != nil else { return nil }
         return "count, messages and code need a simulated acquirer"
     }

@@ -9,9 +9,11 @@ public enum ScenarioFile {
 
     /// - Parameters:
     ///   - running: a cluster that runs already, in place of the file's.
+    ///   - faults: the commands for a deployed cluster, which cannot play every scenario.
     ///   - resolve: completes a cluster from its `files`.
     public static func read(
         _ bytes: [UInt8], name: String, file: String, for running: ChaosCluster? = nil,
+        faults: FaultFile? = nil,
         resolve: (ChaosCluster) throws(CommandFailure) -> ChaosCluster = { $0 }
     ) throws(CommandFailure) -> ChaosScenario {
         let text: String
@@ -50,6 +52,7 @@ public enum ScenarioFile {
         if root.has("cases") {
             scenario.cases = try root.list("cases", expecting: "names of a verdict's counts") { $0 }
         }
+        try faults?.check(scenario, file: file, root)
         return scenario
     }
 
@@ -67,7 +70,7 @@ public enum ScenarioFile {
                 "subscriptions", "workloads",
             ])
         let rate = try section.value(
-            "rate", expecting: "payments a second, such as 5/s or 0.5/s", else: 50
+            "rate", expecting: "payments a second, 0.1/s to 200/s, or 0/s", else: 50
         ) { text in
             if text == "0" || text == "0/s" { return 0 }
             guard text.hasSuffix("/s"), let number = Double(text.dropLast(2)),

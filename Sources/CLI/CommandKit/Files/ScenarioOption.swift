@@ -36,10 +36,11 @@ package struct ScenarioOption: ParsableArguments {
     }
 
     /// Reads a scenario by its name in the folder, or by its path.
-    package func read(_ name: String, for running: ChaosCluster? = nil) throws(CommandFailure)
-        -> ChaosScenario
-    {
-        let isPath = name.hasSuffix(Self.ending)
+    package func read(
+        _ name: String, for running: ChaosCluster? = nil, faults: FaultFile? = nil
+    ) throws(CommandFailure) -> ChaosScenario {
+        let ending = [Self.ending, ".yml"].first { name.lowercased().hasSuffix($0) }
+        let isPath = ending != nil
         let path = isPath ? name : "\(place)/\(name)\(Self.ending)"
         guard let bytes = Files.read(path) else {
             let nearest = isPath ? nil : Spelling.nearest(to: name, among: (try? names()) ?? [])
@@ -47,9 +48,11 @@ package struct ScenarioOption: ParsableArguments {
                 .usage, "there is no such scenario", at: path,
                 remedy: nearest.map { "did you mean \($0)?" } ?? "sunny chaos list names them all")
         }
-        let title = path.split(separator: "/").last.map { $0.dropLast(Self.ending.count) }
+        let title = path.split(separator: "/").last.map {
+            $0.dropLast((ending ?? Self.ending).count)
+        }
         var scenario = try ScenarioFile.read(
-            bytes, name: title.map(String.init) ?? name, file: path, for: running,
+            bytes, name: title.map(String.init) ?? name, file: path, for: running, faults: faults,
             resolve: ScenarioNodeFiles.resolve)
         if isPath { scenario.path = path }
         return scenario

@@ -3,6 +3,7 @@ public import ArgumentParser
 public import Chaos
 import CommandKit
 import ConfigText
+import Glibc
 
 /// Where reports go.
 struct ChaosReportOption: ParsableArguments {
@@ -18,6 +19,17 @@ struct ChaosReportOption: ParsableArguments {
     var json: String?
 
     @OptionGroup var output: OutputOption
+
+    /// For a run that cannot simply be repeated.
+    func checkFolders() throws(CommandFailure) {
+        for path in [page, junit, json].compactMap({ $0 }) {
+            let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+            guard access(folder, W_OK) != 0 else { continue }
+            throw CommandFailure(
+                .usage, "no report can be written here", at: path,
+                remedy: "name a file in a writable folder")
+        }
+    }
 
     func report(_ verdicts: [ChaosVerdict]) throws {
         if let page {

@@ -23,7 +23,13 @@ enum ClusterReader {
         try readSettings(section, into: &cluster)
         if section.has("files") {
             cluster.files = try readFiles(section, beside: file)
-            cluster = try resolve(cluster)
+            do throws(CommandFailure) { cluster = try resolve(cluster) } catch {
+                // A mistake within such a file has its own line.
+                guard error.status == .unavailable, let path = error.place else { throw error }
+                throw section.failure(
+                    "files", "\(path): \(error.what)",
+                    remedy: "name a readable file; paths count from the scenario's folder")
+            }
         }
         if section.has("round_trips") { cluster.roundTrips = try readRoundTrips(section, cluster) }
         if section.has("founders") {
@@ -39,6 +45,10 @@ enum ClusterReader {
     private static func readPlaces(
         _ section: ConfigurationSection
     ) throws(CommandFailure) -> [ChaosCluster.Place] {
+        let remedy = "name the region of each node: nodes: [eu, us, ap]"
+        guard section.isList("nodes") else {
+            throw section.failure("nodes", "it must be a list", remedy: remedy)
+        }
         let places = try section.list(
             "nodes", expecting: "regions in lower case, such as eu, or with a zone eu/a"
         ) { text -> ChaosCluster.Place? in
@@ -50,7 +60,7 @@ enum ClusterReader {
         guard (1...nodeCountMax).contains(places.count) else {
             throw section.failure(
                 "nodes", "a cluster has 1 to \(nodeCountMax) nodes, and these are \(places.count)",
-                remedy: "name the region of each node: nodes: [eu, us, ap]")
+                remedy: remedy)
         }
         return places
     }

@@ -223,7 +223,8 @@ enum StepReader {
             }
             return .payments(try section.integer("payments", in: 1...max(1, most)))
         default:
-            let time = try section.value("at", expecting: "a time, such as 5s", PlanTime.read)
+            let time = try section.value(
+                "at", expecting: "a time in whole units, such as 5s or 1500ms", PlanTime.read)
             guard time < load.duration else {
                 throw section.failure(
                     "at", "the load has ended by then",

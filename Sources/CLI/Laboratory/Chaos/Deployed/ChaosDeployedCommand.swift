@@ -67,6 +67,11 @@ struct ChaosDeployedCommand: ParsableCommand {
 
     private var address: String { api ?? environmentValue("SUNNY_API") ?? "" }
 
+    /// The commands' working directory.
+    private var folder: String {
+        "/" + Files.absolute(faults ?? ".").split(separator: "/").dropLast().joined(separator: "/")
+    }
+
     private var numbers: [(link: String, number: String)] {
         merchantNumber.compactMap { text in
             let parts: [Substring] = text.split(separator: "=")
@@ -91,14 +96,15 @@ struct ChaosDeployedCommand: ParsableCommand {
             try faults.map { try FaultFile(file: $0, text: Files.text(of: $0)) } ?? FaultFile()
         // A wrong address or authority is found before anything is changed.
         _ = try MerchantOption.client(at: address, key: "", authority: authority)
+        try reports.checkFolders()
         try checkJournals()
         let cluster = try DeployedCluster.onceHealthy(node)
-        var plan = try scenarios.read(scenario, for: cluster.plan)
+        var plan = try scenarios.read(scenario, for: cluster.plan, faults: file)
         if let seed { plan.seed = seed }
-        try file.check(plan)
         try checkConsent(of: cluster, to: plan)
         // With JSON, standard error has only the error, unless a person has to answer.
         if !yes || reports.output.format == .text { Console.complain(text(plan, cluster, file)) }
+        try checkPrograms(of: plan, file)
         if !yes { try ask(cluster) }
         let turn = try plan.steps.isEmpty ? nil : UndoJournal.takeTurn()
         defer { withExtendedLifetime(turn) {} }
@@ -118,6 +124,23 @@ struct ChaosDeployedCommand: ParsableCommand {
             throw CommandFailure(
                 .tryAgain, "an earlier run has left faults in force",
                 remedy: "end them first: sunny chaos undo")
+        }
+    }
+
+    /// A misspelled undo would otherwise show only once its fault is in force.
+    private func checkPrograms(of plan: ChaosScenario, _ file: FaultFile) throws(CommandFailure) {
+        let searched = (environmentValue("PATH") ?? "/bin:/usr/bin").split(separator: ":")
+        func isRunnable(_ name: String) -> Bool {
+            let paths: [String] = name.contains("/") ? [name] : searched.map { "\($0)/\(name)" }
+            return paths.contains { access($0.hasPrefix("/") ? $0 : "\(folder)/\($0)", X_OK) == 0 }
+        }
+        for commands in plan.steps.compactMap({ file.commands(of: $0.fault) }) {
+            for name in [commands.begin[0], commands.undo[0]] where !isRunnable(name) {
+                throw CommandFailure(
+                    .badConfiguration, "there is no executable program \(name.debugDescription)",
+                    at: commands.place,
+                    remedy: "correct its name or $PATH, and put a comma before each argument")
+            }
         }
     }
 
@@ -204,10 +227,9 @@ struct ChaosDeployedCommand: ParsableCommand {
         var merchants: [ChaosMerchant] = []
         defer { for merchant in merchants { merchant.close() } }
         for _ in 0..<plan.load.merchantCount { merchants.append(try ChaosMerchant(access)) }
-        let folders = Files.absolute(faults ?? ".").split(separator: "/").dropLast()
         let chaos = DeployedChaos(
             plan, on: cluster, node, merchants: merchants, faults: file,
-            folder: "/" + folders.joined(separator: "/"), journal,
+            folder: folder, journal,
             LiveWatch.Limits(failureCount: liveFailures, outage: liveOutage.duration))
         if progress || reports.output.format == .text && Console.isInteractive {
             chaos.run.onProgress = { Console.complain("\(ChaosText.time($0))  \($1)") }
