@@ -63,7 +63,7 @@ extension ChaosVerdict {
     public var headline: String {
         guard let availability, let p99Milliseconds else {
             return requests == 0 && !counts.isEmpty
-                ? "\(counts.count) cases seen, and no customers" : "no request was answered"
+                ? "no customers; cases seen: \(counts.count)" : "no request was answered"
         }
         return "\(ChaosText.figure(availability, .served)) served within a second, "
             + "p99 \(p99Milliseconds) ms"
