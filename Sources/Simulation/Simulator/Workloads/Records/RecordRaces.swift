@@ -355,6 +355,8 @@ final class RecordRaces {
     private func order(_ command: AccountCommand) {
         orders.repeatUntilDone("\(command)") { [merchant] node in
             let reply = await MerchantAccounts(node).change(command, of: merchant)
+            // The answer to an earlier try was lost.
+            if case .refused(.keyIsTaken) = reply { return true }
             return if case .done = reply { true } else { false }
         }
     }
