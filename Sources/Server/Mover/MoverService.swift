@@ -105,6 +105,9 @@ package actor MoverService: MoverRole {
             shard.host.clusterVersion.supports(.adoptionFacts), let id = invoice.payment,
             await shard.replica.payment(id)?.attempts.last?.trace.link == move.link
         else { return }
+        let piece = Work.timer(.handover, invoice.customer.stem, invoice.owner)
+        guard let mark = shard.work.beginUnlessHeld(piece) else { return }
+        defer { mark.end() }
         await follow(invoice.customer, of: invoice.owner, isDeclined: true)
     }
 

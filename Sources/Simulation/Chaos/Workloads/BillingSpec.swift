@@ -6,7 +6,7 @@ extension WorkloadSpec {
             PlanOption("loses_changes", .flag, "that restore loses a new amount and a new card"),
             PlanOption("closure", .flag, "a further merchant is closed for three days"),
             PlanOption(
-                "late_drafts", .number(1...1000), "one subscriber is deleted this many days behind"),
+                "late_drafts", .number(1...1000), "its one payer is deleted so many days behind"),
         ], sizeMax: 300,
         refusal: { billing, plan in
             if billing.options.flag("closure"),

@@ -76,6 +76,8 @@ struct ClosedShop {
         let orders = run.operations.orders
         orders.repeatUntilDone("\(command)") { [merchant] node in
             let reply = await MerchantAccounts(node).change(command, of: merchant)
+            // The first answer was lost.
+            if case .refused(.keyIsTaken) = reply { return true }
             return if case .done = reply { true } else { false }
         }
         try run.desk.wait("\(command)") { orders.isAtRest }
