@@ -71,7 +71,7 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         stripe.latestTime = { [world, gateway = run.gateway] in
             gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()
         }
-        office.scope.kinds = [.handover, .move]
+        office.scope.kinds = [.handover, .move] + (office.isUndisturbed ? [] : [.moveFinding])
         office.obstacle = { [unowned self] in obstacle(in: $0) }
     }
 
@@ -318,7 +318,10 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         processor.peek()
         // A relay that a restore has lost takes no events until the shop's next run.
         guard knownRestoreCount == run.operations.restoreCount else { return nil }
-        guard processor.waitingNoticeCount == 0 else { return "Stripe's events" }
+        // A month may pass within an interrupted cut-over. Its customers' events then wait too.
+        let isHeld = books.further.contains { MoveFinding(record: $0)?.reason == .unconfirmed }
+        if isHeld { mayHold = true }
+        guard processor.waitingNoticeCount == 0 || isHeld else { return "Stripe's events" }
         let timed = books.further.filter { !mayHold || $0.kind != .handover }
         return timed.first { $0.header.due.map { $0 <= books.time } == true }.map { "\($0)" }
     }
