@@ -466,6 +466,30 @@ private struct Copy {
         #expect(back.map { $0?.ledger.first?.merchantNet } == [fee, nil])
     }
 
+    @Test("a lost hold is a sale if the sale that it stands in for gives way") func lostHold()
+        throws
+    {
+        let id = Fixture.stem.text
+        let text =
+            "00700000000K00000000K\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
+        let line = BookLine(
+            .capture, reference: ProcessorReference(text), net: BookAmount(1000, "usd"),
+            attemptID: "pi_1")
+        let source = BookSource(link: "east", merchant: nil)
+        let record = try #require(ProcessorRecord.all(in: [line], of: source).first)
+        let unknown = PaymentCommand.unanswered(.authorization(attempt: 0), .connectionLost)
+        let copies = [
+            Copy(.automatic, answer: unknown), Copy(.manual, answer: unknown), Copy(.automatic),
+        ]
+        let methods = try copies.map {
+            try LostPayment(
+                record, isHold: true, of: Copy.owner, beside: [$0.payment], at: Fixture.start,
+                in: Walk().context, random: SeededSource(seed: 1)
+            ).creation?.terms.capture
+        }
+        #expect(methods == [.automatic, .manual, .manual])
+    }
+
     /// Adopts a processor's charge of 1000 whose reference names the payment.
     private func adopted(beside known: Payment, keysEnd: Timestamp? = nil) throws -> Payment {
         let id = Fixture.stem.text

@@ -56,8 +56,16 @@ public struct LostPayment: Sendable {
     ) throws(ClearingError) {
         let named = record.payment(of: owner.merchant)
         let free = [named, named?.standIn].first { id in !known.contains { $0.id == id } } ?? nil
+        let own = known.first { $0.id == named && $0.isLive == owner.isLive }
+        // A device never uses a number again.
+        var isRetry = true
+        if let own, let keysEnd { isRetry = own.created < keysEnd || own.offline?.device != nil }
+        // A sale that is canceled as its stand-in's duplicate leaves the capture to that.
+        let isSale =
+            isRetry && free != nil && own?.merchant == owner.merchant
+            && own?.isSaleGivingWay(to: record) == true
         let new = try record.creation(
-            for: owner, in: context.at(began), random: random, id: free, isHold: isHold)
+            for: owner, in: context.at(began), random: random, id: free, isHold: isHold && !isSale)
         var arrangement = Arrangement(payee: record.source.merchant == nil ? .gateway : .merchant)
         arrangement.isIndexedByAccount = record.source.merchant != nil
         let trace = AcquirerTrace(
@@ -72,15 +80,11 @@ public struct LostPayment: Sendable {
                     scale: context.currencies.scale(of: amount.currency), at: began)
             }
         }
-        let own = known.first { $0.id == named && $0.isLive == owner.isLive }
         let asked = own?.terms.amount.minorUnits ?? 0
         let mayBePart = !isHold && own?.terms.capture == .manual && amount.minorUnits < asked
         let fits =
             own?.merchant == owner.merchant && own?.terms.amount.currency == amount.currency
             && (amount.minorUnits == asked || mayBePart)
-        // A device never uses a number again.
-        var isRetry = true
-        if let own, let keysEnd { isRetry = own.created < keysEnd || own.offline?.device != nil }
         let events: [PaymentEvent]
         if let own, fits, isRetry, let resumed = start(in: own) {
             (clearing, events) = (PaymentClearing(own, in: context), resumed)
@@ -123,6 +127,18 @@ public struct LostPayment: Sendable {
                 throw ClearingError("its approval does not fit: \(error)")
             }
         }
+    }
+}
+
+extension Payment {
+    /// Whether it is a sale of the record's amount with an open attempt. Should that succeed too,
+    /// a break names the double.
+    fileprivate func isSaleGivingWay(to record: ProcessorRecord) -> Bool {
+        guard terms.capture == .automatic, case .processing(let number) = status,
+            case let attempt = attempts[number], let held = record.lines.first?.gross
+        else { return false }
+        return Currency(code: held.currency) == terms.amount.currency
+            && attempt.scale.amount(ofUnits: held.units) == attempt.amount
     }
 }
 

@@ -115,7 +115,7 @@ struct PaymentCommands {
         do {
             id = try await PaymentIdentity(shard: shard, owner: context.owner)
                 .id(of: new, key.claim, at: now)
-        } catch { return .failure(.adopted(error.id)) }
+        } catch { return await refuse(new, asRetryOf: error.id) }
         let creation = PaymentCreated(
             id: id, merchant: context.merchant, isLive: request.isLive, at: now,
             terms: terms, clientSecret: Base62.random(25, from: shard.random), method: method)
@@ -128,8 +128,20 @@ struct PaymentCommands {
             var order = order(command, on: id)
             (order.facts, order.creation, order.participant) = (facts, creation, participant)
             if new.needsCharge { order.deferral = .forbidden }
-            return await run(&order)
+            let reply = await run(&order)
+            guard case .failure(.adopted(id)) = reply else { return reply }
+            return await refuse(new, asRetryOf: id)
         }
+    }
+
+    @inline(never)
+    private func refuse(_ new: NewPayment, asRetryOf id: PaymentID) async -> CommandReply {
+        if new.confirm, new.terms.capture == .automatic,
+            await !LostHold(shard: shard).capture(id, of: new.terms.amount)
+        {
+            return .failure(.unavailable)
+        }
+        return .failure(.adopted(id))
     }
 
     /// The terms of a new payment with the kinds of methods that it takes, and its method.

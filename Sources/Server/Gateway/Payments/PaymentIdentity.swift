@@ -29,6 +29,12 @@ struct PaymentIdentity {
             for use in 0..<Self.useCountMax {
                 let id = Self.id(in: owner.merchant, of: seed + [UInt8(use)])
                 guard let earlier = await shard.replica.payment(id) else { return id }
+                // The lost hold of a device's sale has ended, and its refusal would be final.
+                if claim.isMinted, earlier.isAdopted, earlier.statusName == .canceled,
+                    await !shard.hasStandIn(for: earlier)
+                {
+                    continue
+                }
                 // A device never uses a number again.
                 if claim.isMinted || hasLostKey(earlier, at: now) {
                     throw AdoptedPayment(id: id)

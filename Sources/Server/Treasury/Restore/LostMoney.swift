@@ -349,6 +349,7 @@ struct LostMoney {
         if let id = record.payment(of: merchant) { actor = await shard.transaction(id) }
         await actor?.hold()
         var fault: LineFault?
+        var standIn: PaymentID?
         do {
             let began = doubt.time(ofActAt: record.lines.first?.at)
             // A key's life is real time, and the test clock may have moved.
@@ -365,9 +366,14 @@ struct LostMoney {
                 try lost.adopt(record)
             }
             try await commit(lost, actor)
+            if approval != nil, lost.namesake != nil, lost.clearing.payment.nextEffect != nil {
+                standIn = lost.clearing.payment.id
+            }
         } catch { fault = error as? LineFault ?? .broken(.state, "\(error)") }
         await actor?.release()
         if let fault { throw fault }
+        // The release of its lane sends its capture.
+        if let standIn { await (try? treasury.hold(standIn))?.0.release() }
     }
 
     // MARK: Entries
