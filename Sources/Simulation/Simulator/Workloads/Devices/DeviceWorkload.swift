@@ -152,9 +152,10 @@ final class DeviceWorkload: Workload {
     private func isExcused(_ sale: SimulatedDevice.Uncharged, _ books: Books) -> Bool {
         let ages = [SaleRefusal.clockWrong, .tooOld].map(\.rawValue) + ["offline_payment_expired"]
         if ages.contains(sale.reason) { return haveClocksJumped }
+        let isAdopted = sale.reason == SaleRefusal.adopted.rawValue
         let own = books.compared.first {
-            $0.payment.merchant == merchant && $0.payment.offline?.device != nil
-                && $0.payment.terms.amount.minorUnits == sale.amount
+            $0.payment.merchant == merchant && $0.payment.terms.amount.minorUnits == sale.amount
+                && (isAdopted ? $0.payment.isAdopted : $0.payment.offline?.device != nil)
         }
         if let own, own.causes.contains(.failedCapture) {
             // A jump of days between the approval and the capture ends the hold.
