@@ -124,7 +124,10 @@ final class DeviceWorkload: Workload {
     func attend(_ books: Books) throws -> [String] {
         // A sale that the operator has just released would expire in the next jump of the clock.
         if run.operations.restoreCount > 0, !waiting.isEmpty, try run.operations.doubts().isEmpty {
-            try awaitSales(for: Self.releaseMax)
+            let end = run.world.elapsed + Self.releaseMax
+            while run.world.elapsed < end, !waiting.isEmpty {
+                try run.world.run(for: .milliseconds(500))
+            }
         }
         let isSent = !books.payments.contains { $0.offline != nil && $0.statusName == .processing }
         if isSent { try run.desk.wait("the devices' audit") { devices.allSatisfy(\.isDone) } }
