@@ -68,6 +68,50 @@ private struct Copy {
         }
     }
 
+    @Test(
+        "a lost refund and a dispute leave the same books in either order",
+        arguments: [600, 900, 1000] as [Int64], [nil, .won, .lost] as [DisputeResolution?])
+    func behindDispute(amount: Int64, end: DisputeResolution?) throws {
+        let opened = DisputeCase(
+            caseNumber: "case", amount: Money(minorUnits: amount, currency: Currency(code: "usd")!),
+            reason: .general,
+            isInquiry: false, evidenceDue: Copy.opening)
+        var (first, late) = (Copy(.automatic), Copy(.automatic))
+        let line = first.line(.refund, 300, 20)
+        try first.take(line)
+        // It waits for the window, and gives way.
+        try late.refund(800)
+        let closing = end.map { [PaymentCommand.closeDispute(number: 0, $0)] } ?? []
+        for command in [.openDispute(opened)] + closing {
+            try first.order(command)
+            try late.order(command)
+        }
+        try late.take(line)
+        let books = [first, late].map { copy in
+            copy.payment.ledger.reduce(into: LedgerBalances()) { $0.post($1) { _ in true } }
+        }
+        #expect(books[0] == books[1] && late.payment.amountRefunded == 300)
+        #expect(late.payment.loss == (end == .won ? 0 : max(0, amount - 700)))
+        #expect(throws: LineFault.self) { try late.take(late.line(.refund, 701, 21)) }
+    }
+
+    @Test("a processor's lost refund lowers a dispute's share, until it fails")
+    func processorsBehindDispute() throws {
+        var held = HeldPayment.captured
+        held.hear(.disputed(ProcessorDispute(id: "a", stage: .open, amount: .init(1000, "usd"))))
+        let copy = Copy(.automatic)
+        var clearing = PaymentClearing(
+            held.payment, in: copy.walk.context, window: WindowOfDoubt([copy.doubt]))
+        for (kind, net) in [(.refund, -400), (.refundReturned, 400)] as [(BookLine.Kind, Int64)] {
+            let line = BookLine(
+                kind, reference: held.reference(), id: "re", net: BookAmount(net, "usd"),
+                attemptID: "psp")
+            _ = try clearing.take(line, attempt: 0)
+            #expect(clearing.payment.amountRefunded == max(0, -net))
+            #expect(clearing.payment.loss == max(0, -net))
+        }
+    }
+
     @Test("it counts as the waiting one of its amount, and others give way") func waiting() throws {
         var copy = Copy(.automatic)
         for amount in [200, 300, 400] as [Int64] { try copy.refund(amount) }

@@ -169,7 +169,7 @@ public struct PaymentAdoption {
     {
         traces.shard = movement.shard ?? AcquirerTrace.shard(ofReference: record.reference) ?? 0
         traces.next = movement.sequence
-        let then = context.at(movement.time(near: context.now), link: record.link)
+        let then = context.at(movement.time(near: context.now), link: record.link).forLostRefund
         do {
             for event in try payment.decide(command, in: then, traces: &traces).get() {
                 try payment.evolve(event)

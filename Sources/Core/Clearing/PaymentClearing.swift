@@ -183,9 +183,10 @@ public struct PaymentClearing: Sendable {
         try run(.escalateDispute(number: known.number))
     }
 
-    mutating func run(_ command: PaymentCommand) throws(LineFault) {
+    mutating func run(_ command: PaymentCommand, in other: DecisionContext? = nil) throws(LineFault)
+    {
         var traces = TraceAllocator(shard: 0, next: 0)
-        let decision = payment.decide(command, in: context, traces: &traces)
+        let decision = payment.decide(command, in: other ?? context, traces: &traces)
         guard traces.next == 0 else {
             throw .broken(.state, "the payment would have to send a message first")
         }

@@ -323,7 +323,8 @@ extension PaymentClearing {
         if told.state != .failed { makeRoom(forRefund: told.amount) }
         let act = UnorderedAct.refund(
             amount: told.amount, id: told.id, hasFailed: told.state == .failed)
-        try run(.processor(.unordered(act)))
+        let isLost = window.newest(isLive: payment.isLive).map { attempt.created < $0.end } ?? false
+        try run(.processor(.unordered(act)), in: isLost ? context.forLostRefund : context)
         if let adopted = payment.refund(withID: told.id) { return adopted }
         guard payment.refunds.count < PartID.countMax else {
             throw .broken(.state, "they have refunded \(told.amount), beyond a payment's refunds")

@@ -84,7 +84,7 @@ public struct ProcessorRecord: Hashable, Sendable {
     ) throws(ClearingError)
         -> (payment: Payment, events: [PaymentEvent])
     {
-        var context = given
+        var context = given.forLostRefund
         context.arrangement = Arrangement(payee: source.merchant == nil ? .gateway : .merchant)
         if given.clusterVersion.supports(.derivedKeys) {
             context.arrangement?.naming = reference.naming(in: restored.id)

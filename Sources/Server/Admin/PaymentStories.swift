@@ -265,6 +265,7 @@ extension PaymentEvent {
             .disputeEscalated(_, _, _, let at), .disputeClosed(_, _, let at), .settled(_, let at):
             at
         case .cleared(.sold(_, let at)), .cleared(.fraudWarned(let at)),
+            .cleared(.shareLowered(_, _, let at)),
             .cleared(.captureReturned(_, _, let at)):
             at
         case .disputeAnswered, .updated, .refundUpdated, .disputeUpdated, .cleared, .quoted: nil
@@ -440,6 +441,8 @@ extension ClearingEvent {
             "the capture has failed after all, and is booked back"
         case .fraudWarned: "the issuer reported fraud"
         case .retraced: "the acquirer has had this order since before the restore"
+        case .shareLowered(let number, _, _):
+            "the merchant's share of dispute \(number) fell: a lost refund had that money"
         case .caseNamed(let number, let name): "dispute \(number) is the case \(name)"
         case .evidenceDue(let number, let due):
             "evidence for dispute \(number) is due on \(CivilDay(due))"

@@ -6,7 +6,7 @@ public import Primitives
 //
 //   1. ours with the same name; or else
 //   2. ours of its amount that waits for the window, and is then never sent; or else
-//   3. adopted. Waiting orders give way as far as they no longer fit.
+//   3. adopted. Waiting orders, and then disputes' shares, give way as far as they no longer fit.
 //
 // `ProcessorActs.swift` does the same for processors.
 
@@ -34,9 +34,15 @@ extension PaymentClearing {
     /// Cancels waiting refunds, the newest first, until a lost one fits.
     mutating func makeRoom(forRefund amount: Int64) {
         for effect in waitingRefunds.reversed() where amount > payment.amountRefundable {
-            guard case .refund(let number) = effect.kind else { continue }
-            add(.refundCanceled(number: number, at: context.now))
+            cancel(refund: effect)
         }
+    }
+
+    /// A dispute that the gateway bears takes the money that this frees.
+    private mutating func cancel(refund effect: Effect) {
+        guard case .refund(let number) = effect.kind else { return }
+        let canceled = [PaymentEvent.refundCanceled(number: number, at: context.now)]
+        for event in canceled + payment.consequences(of: canceled, at: context.now) { add(event) }
     }
 
     /// Takes a processor's captures and refunds.
@@ -132,8 +138,7 @@ extension PaymentClearing {
         }
         for effect in waitingRefunds.reversed()
         where payment.amountRefunded + payment.amountDisputed > payment.amountReceived + amount {
-            guard case .refund(let number) = effect.kind else { continue }
-            add(.refundCanceled(number: number, at: context.now))
+            cancel(refund: effect)
         }
     }
 

@@ -62,7 +62,8 @@ public struct ConvertedEntry: Hashable, Sendable {
         let (gross, fee) = (quote.convert(entry.merchantGross), quote.fee(of: entry, in: own))
         let price = FeeSchedule(basisPoints: quote.feeBasisPoints, fixedMinorUnits: 0)
         let asked = price.fee(for: Money(minorUnits: max(0, gross), currency: quote.currency))
-        let taken = min(asked, max(0, gross - fee))
+        // A dispute's share that comes back is no sale.
+        let taken = entry.cause.dispute == nil ? min(asked, max(0, gross - fee)) : 0
         self.init(entry, quote.rate, gross: gross, fee: fee + taken, conversionFee: taken)
     }
 

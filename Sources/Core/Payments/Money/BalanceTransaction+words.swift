@@ -8,6 +8,7 @@ extension BalanceTransaction {
         case .captureReturned: ("payment_failure_refund", "charge_failure")
         case .refund: ("refund", "refund")
         case .refundReturned: ("refund_failure", "refund_failure")
+        case .disputeCovered where entry.merchantNet > 0: ("adjustment", "dispute_reversal")
         case .dispute, .disputeCovered, .disputeCorrected: ("adjustment", "dispute")
         case .disputeWon: ("adjustment", "dispute_reversal")
         case .payout(.left): ("payout", "payout")

@@ -67,7 +67,7 @@ public struct LedgerEntry: Hashable, Sendable {
         case dispute(number: Int)
         case disputeWon(number: Int)
         case disputeLost(number: Int)
-        /// The merchant's share of a dispute has risen to `total`.
+        /// The merchant's share of a dispute has changed to `total`.
         case disputeCovered(number: Int, total: Int64)
         /// The same, by an operator's correction.
         case disputeCorrected(number: Int, total: Int64)
@@ -186,7 +186,7 @@ public struct LedgerEntry: Hashable, Sendable {
         return LedgerEntry(.dispute(number: dispute.number), .direct, at: at, postings)
     }
 
-    /// Takes a part of the gateway's loss from the merchant, whose share rises to `total`.
+    /// Moves a part of a dispute between the gateway and the merchant, whose share becomes `total`.
     static func disputeCovered(
         _ dispute: Dispute, total: Int64, isCorrection: Bool, at: Timestamp
     ) -> LedgerEntry {

@@ -136,7 +136,8 @@ extension Payment {
                 + (dispute.status.holdsMoney ? [Announcement(.fundsWithdrawn, dispute.number)] : [])
         case .disputeEscalated(let number, _, _, _):
             return [Announcement(.disputeUpdated, number), Announcement(.fundsWithdrawn, number)]
-        case .disputeAnswered(let number, _, _), .disputeUpdated(let number, _):
+        case .disputeAnswered(let number, _, _), .disputeUpdated(let number, _),
+            .cleared(.shareLowered(let number, _, _)):
             return [Announcement(.disputeUpdated, number)]
         case .disputeClosed(let number, _, _):
             return (disputes[number].status == .won ? [Announcement(.fundsReinstated, number)] : [])

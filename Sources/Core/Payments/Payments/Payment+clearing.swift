@@ -18,6 +18,9 @@ public enum ClearingEvent: Hashable, Sendable {
     /// An order that was never sent repeats one that a restore has lost, and gets the trace of that
     /// one. From version 21 of the cluster on.
     indirect case retraced(effect: Int, AcquirerTrace)
+    /// The merchant's share of a dispute falls to `total`, as a refund that a restore has lost had
+    /// that money first. The refund follows in the same entry. From version 26 of the cluster on.
+    case shareLowered(dispute: Int, total: Int64, at: Timestamp)
 }
 
 extension Payment {
@@ -55,6 +58,8 @@ extension Payment {
             }
             effects[number].trace = trace
             if case .refund(let refund) = effects[number].kind { refunds[refund].trace = trace }
+        case .shareLowered(let number, let total, let at):
+            try lowerShare(number, total, at)
         }
     }
 
@@ -99,6 +104,7 @@ extension ClearingEvent: BinaryCodable {
         case .captureReturned(let effect, let code, let at): writer.fields(4, effect, code, at)
         case .caseNamed(let dispute, let name): writer.fields(5, dispute, name)
         case .retraced(let effect, let trace): writer.fields(6, effect, trace)
+        case .shareLowered(let dispute, let total, let at): writer.fields(7, dispute, total, at)
         }
     }
 
@@ -114,6 +120,10 @@ extension ClearingEvent: BinaryCodable {
                 effect: try reader.readIndex(), code: try reader.field(), at: try reader.field())
         case 5: self = .caseNamed(dispute: try reader.readIndex(), try reader.field())
         case 6: self = .retraced(effect: try reader.readIndex(), try reader.field())
+        case 7:
+            self = .shareLowered(
+                dispute: try reader.readIndex(), total: try reader.readAmount(),
+                at: try reader.field())
         default: throw .invalid(what: "clearing event", offset: start)
         }
     }

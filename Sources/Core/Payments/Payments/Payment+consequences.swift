@@ -30,7 +30,7 @@ extension Payment {
         loss > 0 || events.contains { $0.mayEndCaptures }
     }
 
-    func consequences(of events: [PaymentEvent], at now: Timestamp) -> [PaymentEvent] {
+    package func consequences(of events: [PaymentEvent], at now: Timestamp) -> [PaymentEvent] {
         var after = self
         for event in events {
             guard (try? after.evolve(event)) != nil else { return [] }

@@ -26,6 +26,22 @@ extension Payment {
         return sum
     }
 
+    /// Lowers the shares of disputes to those that they would have had after a lost refund: of open
+    /// ones first, which may still be won. Nil if the refund does not fit even so.
+    func loweringShares(forRefund amount: Int64, at now: Timestamp) -> [PaymentEvent]? {
+        var rest = amount - (amountReceived - amountRefunded - amountDisputed)
+        var (after, events) = (self, [PaymentEvent]())
+        let holding = disputes.filter { $0.status.holdsMoney && $0.covered > 0 }
+        for dispute in holding.filter(\.status.isOpen) + holding.filter({ !$0.status.isOpen })
+        where rest > 0 {
+            let total = max(0, dispute.covered - rest)
+            rest -= dispute.covered - total
+            guard (try? after.lowerShare(dispute.number, total, now)) != nil else { return nil }
+            events.append(.cleared(.shareLowered(dispute: dispute.number, total: total, at: now)))
+        }
+        return rest > 0 ? nil : events
+    }
+
     func decideOpenDispute(
         _ opened: DisputeCase, _ context: DecisionContext
     ) -> Result<[PaymentEvent], Refusal> {
@@ -221,6 +237,20 @@ extension Payment {
         disputes[number].covered = covered
         disputes[number].status = .needsResponse
         ledger.append(.dispute(disputes[number], fee: fee, at: at))
+    }
+
+    mutating func lowerShare(_ number: Int, _ total: Int64, _ at: Timestamp) throws(Misfit) {
+        let earlierCount = ledger.count {
+            if case .disputeCovered = $0.cause { $0.merchantNet > 0 } else { false }
+        }
+        guard disputes.indices.contains(number), earlierCount < Self.loweringCountMax else {
+            throw .unexpectedNumber
+        }
+        let dispute = disputes[number]
+        guard dispute.status.holdsMoney else { throw .unexpectedState }
+        guard total >= 0, total < dispute.covered else { throw .unexpectedAmount }
+        disputes[number].covered = total
+        ledger.append(.disputeCovered(dispute, total: total, isCorrection: false, at: at))
     }
 
     mutating func answer(

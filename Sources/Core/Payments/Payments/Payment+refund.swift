@@ -15,8 +15,8 @@ extension Payment {
         {
             return unexpectedStatus(.refund)
         }
-        guard !hasOpenDispute else { return .failure(.chargeDisputed) }
-        let remaining = amountRefundable
+        guard !hasOpenDispute || context.isRefundLost else { return .failure(.chargeDisputed) }
+        let remaining = context.isRefundLost ? amountReceived - amountRefunded : amountRefundable
         guard remaining > 0 else { return .failure(reasonForNothingToRefund) }
         if let refusal = refusalOfLateRefund(number, at: context.now) { return .failure(refusal) }
         let amount = requested ?? remaining
@@ -31,11 +31,14 @@ extension Payment {
         if let maximum = context.refundMaximum, amount > maximum {
             return .failure(.insufficientBalance(requested: amount, available: maximum))
         }
+        guard let lowered = loweringShares(forRefund: amount, at: context.now) else {
+            return .failure(.chargeDisputed)
+        }
         let refund = Refund(
             number: refunds.count, amount: amount, reason: reason, metadata: metadata,
             created: context.now, trace: trace(for: number, context, &traces),
             state: .requested)
-        return .success([.refundCreated(refund)])
+        return .success(lowered + [.refundCreated(refund)])
     }
 
     /// Shops take `alreadyRefunded` for a success, so it is only said where it is true.
@@ -109,7 +112,7 @@ extension Payment {
         guard refund.number == refunds.count, refund.number < PartID.countMax else {
             throw .unexpectedNumber
         }
-        // Old logs may have a refund of money that a dispute had taken from the gateway.
+        // A lost refund, or an old log's, may be of money that a dispute took from the gateway.
         guard refund.amount > 0, refund.amount <= amountReceived - amountRefunded - amountDisputed
         else {
             throw .unexpectedAmount

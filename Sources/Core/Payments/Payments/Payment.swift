@@ -211,7 +211,12 @@ public struct Payment: Hashable, Sendable {
     /// resolves it, and the settlement; a refund two more when it is returned; a dispute its
     /// withdrawal, its result, and the settlement. A share of a dispute rises until it is whole, or
     /// until the money is used up that a capture, a refund, a won dispute or a correction brought.
-    static let ledgerCountMax = 4 * Capture.countMax + 6 * PartID.countMax + 5 * PartID.countMax + 1
+    /// A lowered share may rise once more.
+    static let ledgerCountMax =
+        4 * Capture.countMax + 11 * PartID.countMax + 1 + 2 * loweringCountMax
+
+    /// The times that lost refunds can lower a dispute's share: once for each refund.
+    static let loweringCountMax = PartID.countMax
 
     /// The next message of the outbox; later ones wait for its answer.
     public var nextEffect: Effect? {

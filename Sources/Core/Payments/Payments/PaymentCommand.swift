@@ -166,6 +166,8 @@ public struct DecisionContext: Sendable {
     public var linkChallenges = false
     /// Whether a new attempt may repeat one that a restore has lost.
     public var mayRepeatLost = false
+    /// Whether a refund is one that a restore has lost. Its money has left, so disputes give way.
+    public private(set) var isRefundLost = false
     /// The merchant's identity at that link; nil unless its acquirer assigns them.
     public var identity: AcquirerIdentity?
     /// Without one, a converted payment keeps its latest rate.
@@ -202,6 +204,13 @@ public struct DecisionContext: Sendable {
             }
         var context = self
         if let fixed { context.fees = fees.with(fixed, in: own) }
+        return context
+    }
+
+    /// For a refund that a restore has lost. Before version 26, disputes keep their money.
+    public var forLostRefund: DecisionContext {
+        var context = self
+        context.isRefundLost = clusterVersion.supports(.adoptionFacts)
         return context
     }
 

@@ -62,19 +62,26 @@ extension Payment {
                 created: context.now, trace: own,
                 state: hasFailed ? .failed(.returned, at: context.now) : .pending(at: context.now))
             refund.identity = RefundIdentity(id, .adopted)
-            return decideAdoption(of: refund)
+            return decideAdoption(of: refund, isLost: context.isRefundLost)
         }
     }
 
     /// Our refunds that were never sent make room, the newest first: the processor would refuse
     /// them.
-    private func decideAdoption(of refund: Refund) -> [PaymentEvent] {
+    private func decideAdoption(of refund: Refund, isLost: Bool) -> [PaymentEvent] {
         var (after, events) = (self, [PaymentEvent]())
         for unsent in unsentRefunds.reversed() {
             guard refund.counts, refund.amount > after.amountRefundable else { continue }
             let number = unsent.number
             events.append(.refundCanceled(number: number, at: refund.created))
             guard (try? after.cancelRefund(number, refund.created)) != nil else { return [] }
+        }
+        if refund.counts, refund.amount > after.amountRefundable {
+            guard isLost,
+                let lowered = after.loweringShares(forRefund: refund.amount, at: refund.created)
+            else { return [] }
+            for event in lowered where (try? after.evolve(event)) == nil { return [] }
+            events += lowered
         }
         guard (try? after.append(adopted: refund)) != nil else { return [] }
         return events + [.refundCreated(refund)]
@@ -87,7 +94,7 @@ extension Payment {
             throw .unexpectedNumber
         }
         guard refund.amount > 0, refund.amount <= posted,
-            !refund.counts || refund.amount <= amountRefundable
+            !refund.counts || refund.amount <= amountReceived - amountRefunded - amountDisputed
         else { throw .unexpectedAmount }
         switch refund.state {
         case .pending:

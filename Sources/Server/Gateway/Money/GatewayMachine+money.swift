@@ -190,6 +190,12 @@ extension LedgerBalances {
 extension BalanceTransaction {
     /// Whether the entries post it, or settle it.
     fileprivate func isChanged(by entries: ArraySlice<LedgerEntry>) -> Bool {
+        // A share may return to an earlier total, whose transaction stays in its payout.
+        if case .disputeCovered = entry.cause, case .payment(let payment) = source {
+            let later = payment.ledger.filter(\.isPosted).dropFirst(id.place + 1)
+            return later.count { $0.cause == entry.cause }
+                < entries.count { $0.cause == entry.cause }
+        }
         let settlement = entry.cause.settledBy.map { LedgerEntry.Cause.settlement($0) }
         return entries.contains {
             $0.isPosted && ($0.cause == entry.cause || $0.cause == settlement)
@@ -216,7 +222,7 @@ extension PaymentEvent {
     var mayChangeAvailable: Bool {
         switch self {
         case .settled, .disputeOpened, .disputeEscalated, .disputeClosed, .disputeCovered,
-            .cleared(.captureReturned), .processor(.overtaken):
+            .cleared(.captureReturned), .cleared(.shareLowered), .processor(.overtaken):
             true
         default: false
         }

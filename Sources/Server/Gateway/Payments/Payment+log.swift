@@ -105,6 +105,7 @@ extension PaymentEvent {
         case .cleared(.evidenceDue): "evidence_due"
         case .cleared(.caseNamed): "case_named"
         case .cleared(.retraced): "retraced"
+        case .cleared(.shareLowered): "share_lowered"
         }
     }
 }

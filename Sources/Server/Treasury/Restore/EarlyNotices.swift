@@ -82,7 +82,7 @@ struct EarlyNotices {
             await !isDecided(line, of: payment, at: given.source),
             await replica.clearingBreak(given.id) == given
         else { return trial != nil }
-        // The payment may have come just now, and a dispute would leave no room for its refunds.
+        // The payment may have come just now, and its refunds precede a dispute or their return.
         let refunds = EarlyRefunds(treasury: treasury, source: given.source)
         guard await refunds.adopt(among: open, of: line.lookup.reference) else { return false }
         guard given.difference == nil else {
@@ -127,9 +127,9 @@ struct EarlyNotices {
             let isDone = await LineClaims(treasury: treasury, source: source).disown(lines)
             return isDone ? .done("") : .refused("the lines have to be located again")
         case .offer(let line, let isTrial): return await take(line, at: source, isTrial: isTrial)
-        case .merchant(let line, let afterWin):
+        case .merchant(let line, let ifDisputed):
             return await EarlyRefunds(treasury: treasury, source: source).merchant(
-                of: line, afterWin: afterWin)
+                of: line, ifDisputed: ifDisputed)
         case .enter(let booking, let line, let isTrial):
             return await Adjuster(treasury: treasury).enter(booking, line, isTrial: isTrial)
         }

@@ -5,7 +5,7 @@ import Payments
 import Primitives
 
 /// Adopts a host's lost refunds whose lines have become breaks: once any shard has adopted their
-/// payment, or once the merchant has won the dispute that held their money.
+/// payment, or after the upgrade from a version in which a dispute kept their money.
 struct EarlyRefunds {
     let treasury: Treasury
     let source: String
@@ -40,7 +40,7 @@ struct EarlyRefunds {
     private func adopt(_ line: ClearingLine, of found: ClearingBreak, at place: Int) async
         -> BreakAnswer?
     {
-        let ask = EarlyAsk.merchant(ofRefund: line, afterWin: PaymentID(found.subject) != nil)
+        let ask = EarlyAsk.merchant(ofRefund: line, ifDisputed: PaymentID(found.subject) != nil)
         let named = await EarlyNotices(treasury: treasury).ask(ask, of: place, about: source)
         guard case .done(let name)? = named, let merchant = MerchantID(name),
             await treasury.replica.clearingBreak(found.id) == found
@@ -54,11 +54,10 @@ struct EarlyRefunds {
     }
 
     /// In the payment's shard.
-    func merchant(of line: ClearingLine, afterWin: Bool) async -> BreakAnswer {
+    func merchant(of line: ClearingLine, ifDisputed: Bool) async -> BreakAnswer {
         guard let place = await LostMoney(treasury: treasury).place(of: .host(line), at: source),
             let payment = await treasury.replica.payment(place.payment),
-            payment.amountDisputed == 0,
-            !afterWin || payment.disputes.contains(where: { $0.status == .won })
+            !ifDisputed || !payment.disputes.isEmpty
         else { return .refused("no payment can take it") }
         return .done("\(payment.merchant)")
     }

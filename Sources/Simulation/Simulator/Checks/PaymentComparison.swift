@@ -28,7 +28,7 @@ struct PaymentComparison {
         case failedCapture = "capture_failed"
         /// The processor has refunded while a refund of ours, which it never made, held the money.
         case rivalRefund = "refund_against_an_order"
-        /// A dispute has taken the money of the processor's own refund, or of a lost one.
+        /// A dispute has taken the money of the processor's own refund.
         case disputedRefund = "refund_of_disputed_money"
         /// Adyen tells of a refused order only by a notice, which is lost.
         case unconfirmed = "refusal_never_told"
@@ -135,7 +135,7 @@ struct PaymentComparison {
             (.rivalRefund, isRefundUnmade && hasOwnRefund),
             (
                 .disputedRefund,
-                (hasOwnRefund || precedesOpening && hasRefundBehindDispute)
+                hasOwnRefund
                     && theirs.contains {
                         $0.count(.dispute) > 0
                             && $0.sum(.refund) + $0.sum(.dispute) / Int64($0.count(.dispute))
@@ -149,10 +149,6 @@ struct PaymentComparison {
             (.undecided, isUndecided), (.untoldCase, hasUntoldCase),
         ]
         return all.filter(\.1).map(\.0)
-    }
-
-    private var hasRefundBehindDispute: Bool {
-        payment.amountDisputed > 0 && journaled.refunded > ours.refunded
     }
 
     /// Some of Adyen's decisions name only the payment, and so fit each of its disputes.
@@ -207,7 +203,9 @@ struct PaymentComparison {
     /// Whether an open break stands for a difference, or the gateway could not have heard of it.
     private var mayDiffer: Bool {
         let causes = causes
-        if losesNotices || precedesOpening, causes.contains(.elsewhere) { return true }
+        // Stripe's list shows a copy the payments that no batch has.
+        let isUnlisted = precedesOpening && theirs.contains { $0.kind == .adyen }
+        if losesNotices || isUnlisted, causes.contains(.elsewhere) { return true }
         let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .untoldCase]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
