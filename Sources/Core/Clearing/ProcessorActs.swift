@@ -323,7 +323,11 @@ extension PaymentClearing {
         if told.state != .failed { makeRoom(forRefund: told.amount) }
         let act = UnorderedAct.refund(
             amount: told.amount, id: told.id, hasFailed: told.state == .failed)
-        let isLost = window.newest(isLive: payment.isLive).map { attempt.created < $0.end } ?? false
+        // A report may leave our reference out. Once the windows have closed, it is another's act.
+        let isOrder = told.reference.map { $0.sequence != attempt.trace.sequence } ?? false
+        let isLost =
+            (isOrder || window.openCount > 0)
+            && window.newest(isLive: payment.isLive).map { attempt.created < $0.end } == true
         try run(.processor(.unordered(act)), in: isLost ? context.forLostRefund : context)
         if let adopted = payment.refund(withID: told.id) { return adopted }
         guard payment.refunds.count < PartID.countMax else {

@@ -76,8 +76,10 @@ final class SanctionsWatch: @unchecked Sendable {
         try BookClosing(run).passDay(BankAccount.waitingDayCount)
         var found = hitCount == 1 ? [] : ["one name has \(hitCount) hits"]
         let lastArrival = heldOn?.advanced(by: 1).start.seconds ?? 0
+        // The original has ordered an adopted payout, whose day of arrival may be a guess.
         for payout in try shop.list("/v1/payouts")
-        where !["pending", "canceled"].contains(payout["status"]?.text)
+        where payout["metadata"]?[MetadataEntry.adoptedKey] == nil
+            && !["pending", "canceled"].contains(payout["status"]?.text)
             && payout["arrival_date"]?.integer ?? .max > lastArrival
         {
             found.append("\(payout["id"]?.text ?? "") was ordered under a hit, or without the list")
@@ -88,7 +90,7 @@ final class SanctionsWatch: @unchecked Sendable {
                 .sanctions, after: .rollBack(from: missing, at: $0.now))
             return []
         }
-        // A copy's payouts also wait for its window, which only the books' closing ends.
+        // A copy's payouts also wait for its window, so `MoneyShop.endPayouts` awaits them.
         guard run.operations.restoreCount == 0 else { return found }
         try desk.wait("the held payouts") { try shop.list("/v1/payouts", "status=pending").isEmpty }
         return found
