@@ -43,7 +43,10 @@ struct BookClosing {
             let found = round == 0 ? [] : try MoneyChecks(books, run).violations()
             if round > 0 && open.isEmpty && found.isEmpty || round == Self.roundCountMax {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)
-                let counts = causes.map { ("break_\($0.rawValue)", 1) }
+                var counts = causes.map { ("break_\($0.rawValue)", 1) }
+                for entry in books.payments.flatMap(\.ledger) where entry.merchantNet > 0 {
+                    if case .disputeCovered = entry.cause { counts.append(("share_lowered", 1)) }
+                }
                 return (
                     books,
                     found + open.map { "P3 the books do not close: \($0.trimmingPrefix("P3 "))" },

@@ -82,9 +82,6 @@ final class MoneyWorkload: Workload {
         counts["early_line_booked"] = books.snapshot.money.flatMap(\.adjustments).count {
             $0.to == .processorClearing && $0.link == run.counterparts.hostLink.name
         }
-        counts["share_lowered"] = books.payments.flatMap(\.ledger).count {
-            if case .disputeCovered = $0.cause { $0.merchantNet > 0 } else { false }
-        }
         counts["inquiry_closed"] = own.flatMap(\.disputes).count { $0.status == .warningClosed }
         counts["payout_waited_for_list"] = sanctions?.waitedCount
         found += try shop.violations()
