@@ -6,7 +6,7 @@ load:
   duration: 5s
   webhooks: false
   mix: {holds: 0%, refunds: 100%, declines: 0%}
-  workloads: [devices]
+  workloads: [money]
 steps:
   - {fault: acquirer-slow, by: 2s, at: 1ms, for: 2s}
   - {fault: restore, by: 3s, at: 2s}
