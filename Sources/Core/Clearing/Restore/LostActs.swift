@@ -344,7 +344,7 @@ extension Payment {
     /// The breaks of doubles whose refunds have failed, or were canceled, since an earlier state.
     /// For a refund without a `breakID` the name is a guess, which the break has to confirm.
     public func unrefundedDoubles(since old: Payment) -> [String] {
-        zip(old.refunds, refunds).filter { $0.counts && !$1.counts && hasPayersMoney }
+        zip(old.refunds, refunds).filter { $0.counts && !$1.counts && mayKeepPayersMoney }
             .compactMap { _, refund -> String? in
                 guard refund.reason == .duplicate else { return nil }
                 let shown = refund.metadata.first { $0.key == Self.doubleKey }?.value
@@ -374,6 +374,11 @@ extension Payment {
 
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
+
+    /// The same if the merchant wins its open disputes.
+    public var mayKeepPayersMoney: Bool {
+        hasPayersMoney || hasOpenDispute && amountReceived > amountRefunded
+    }
 }
 
 extension ClearingBreak {

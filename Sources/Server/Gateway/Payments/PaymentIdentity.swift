@@ -31,7 +31,7 @@ struct PaymentIdentity {
                 guard let earlier = await shard.replica.payment(id) else { return id }
                 // The lost hold of a device's sale has ended, and its refusal would be final.
                 if claim.isMinted, earlier.isAdopted, earlier.statusName == .canceled,
-                    await !shard.hasStandIn(for: earlier)
+                    earlier.amountCaptured == 0, await !shard.hasStandIn(for: earlier)
                 {
                     continue
                 }

@@ -124,7 +124,7 @@ struct DoubleDesk {
     /// The break of an adopted charge that may be of a canceled payment, if it is new.
     private func charge(_ id: PaymentID, ofCanceled other: PaymentID) async -> ClearingBreak? {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
-            lost.hasPayersMoney, await replica.payment(other)?.merchant == lost.merchant,
+            lost.mayKeepPayersMoney, await replica.payment(other)?.merchant == lost.merchant,
             await replica.clearingBreak("\(id):canceled") == nil
         else { return nil }
         return ClearingBreak(
@@ -154,7 +154,8 @@ struct DoubleDesk {
         _ id: PaymentID, _ other: PaymentID, isExact: Bool, under freeName: String? = nil
     ) async -> ClearingBreak? {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
-            let twin = await replica.payment(other), lost.hasPayersMoney, twin.hasPayersMoney,
+            let twin = await replica.payment(other), lost.mayKeepPayersMoney,
+            twin.mayKeepPayersMoney,
             lost.merchant == twin.merchant, let first = lost.attempts.last,
             let second = twin.attempts.last,
             isExact || second.created >= first.created
@@ -164,7 +165,7 @@ struct DoubleDesk {
         var name = freeName ?? "\(id):double"
         if let old = await replica.clearingBreak(name), !isExact || old.twin == other {
             // The first twin has lost its money, and lends its name to the third charge's break.
-            guard let gone = old.twin, await replica.payment(gone)?.hasPayersMoney == false,
+            guard let gone = old.twin, await replica.payment(gone)?.mayKeepPayersMoney == false,
                 await replica.clearingBreak("\(gone):double") == nil
             else { return nil }
             name = "\(gone):double"
@@ -295,8 +296,8 @@ struct DoubleDesk {
     /// a hold does that expires. In the lane.
     func breaks(after found: ClearingBreak, note: String) async -> [MoneyRow] {
         guard found.resolution == nil, found.isOfTwoCharges, let id = PaymentID(found.subject),
-            let twin = found.twin, let isKept = await replica.payment(id)?.hasPayersMoney,
-            await replica.payment(twin)?.hasPayersMoney == !isKept
+            let twin = found.twin, let isKept = await replica.payment(id)?.mayKeepPayersMoney,
+            await replica.payment(twin)?.mayKeepPayersMoney == !isKept
         else { return [] }
         let (gone, kept) = isKept ? (twin, id) : (id, twin)
         let others = await replica.openBreaks().filter { $0.id != found.id }
@@ -335,9 +336,12 @@ struct DoubleDesk {
         var stored = await replica.clearingBreak(name)
         if stored == nil { stored = await double(id, other, isExact: false) }
         if let text = stored?.resolution, stored?.isRefunded == true { return .done(text) }
-        guard var found = stored, let lost = await replica.payment(id), lost.hasPayersMoney,
-            let twin = await replica.payment(other), twin.hasPayersMoney
+        guard var found = stored, let lost = await replica.payment(id), lost.mayKeepPayersMoney,
+            let twin = await replica.payment(other), twin.mayKeepPayersMoney
         else { return .refused("one of the two has been refunded or disputed: resolve the break") }
+        guard lost.hasPayersMoney, twin.hasPayersMoney else {
+            return .refused("one of the two is disputed: repeat this once the dispute is decided")
+        }
         // A mere hold gives way to a charge: its shop may never capture it.
         let isHold = twin.amountRefundable == 0 && lost.amountRefundable > 0
         // No record has the number of a lost card or account, and the twin has its own.

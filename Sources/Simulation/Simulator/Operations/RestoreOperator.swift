@@ -139,10 +139,13 @@ final class RestoreOperator {
         }
     }
 
-    /// Whether one half of a double has expired since, or is refunded or disputed in full.
+    /// Whether one half of a double has expired since, or is refunded or disputed in full. It
+    /// awaits only a host's decision, as that of a processor may never arrive.
     private func hasEmptyHalf(_ found: ClearingBreak) throws -> Bool {
         try GatewaySnapshot.read(gateway).payments.contains {
-            ($0.id == found.twin || "\($0.id)" == found.subject) && !$0.hasPayersMoney
+            ($0.id == found.twin || "\($0.id)" == found.subject)
+                && !($0.attempts.last?.arrangement == nil
+                    ? $0.mayKeepPayersMoney : $0.hasPayersMoney)
         }
     }
 

@@ -75,7 +75,9 @@ struct RestoreChecks {
         if !staff.canceled.isDisjoint(with: order.payments) { return "P2 charged after its cancel" }
         // The shops refund only parts, and the operator only what a break has named.
         let kept = charges.filter { $0.captured > $0.refunded }
-        if kept.count > 1 { return "P2 charged twice and not named" }
+        if kept.count(where: { $0.captured > $0.refunded + $0.disputed }) > 1 {
+            return "P2 charged twice and not named"
+        }
         if kept.isEmpty { return "P2 the only charge was refunded as a double" }
         if chargesOnce, charges.count > 1 { return "P2 charged twice at a link that promises once" }
         if charges.count(where: { $0.kind == .sepa }) > 1 {
