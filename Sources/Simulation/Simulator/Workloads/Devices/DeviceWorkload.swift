@@ -142,8 +142,13 @@ final class DeviceWorkload: Workload {
             $0.offline != nil && $0.attempts.count(where: { $0.state != .notSent }) > 5
         }
         let adopted = Set(charges.filter(\.isAdopted).map(\.amountReceived))
-        let doubles = charges.filter {
-            $0.offline?.device != nil && !$0.isAdopted && adopted.contains($0.amountReceived)
+        // A lost dispute gives a double back, as a refund does.
+        let kept = charges.filter { one in
+            !one.disputes.contains { $0.status == .lost && $0.amount == one.amountReceived }
+        }
+        let twins = Set(kept.filter(\.isAdopted).map(\.amountReceived))
+        let doubles = kept.filter {
+            $0.offline?.device != nil && !$0.isAdopted && twins.contains($0.amountReceived)
         }
         let lost = devices.flatMap(\.uncharged).filter {
             !adopted.contains($0.amount) && !isExcused($0, books)
