@@ -7,3 +7,4 @@ steps:
   - {fault: notices-late, by: 12s, at: 1s, for: 3s}
   - {fault: acquirer-dark, messages: advice, at: 1s, for: 4s}
   - {fault: devices-offline, at: 3500ms, for: 16s}
+cases: [adopted_hold_ended]

@@ -27,6 +27,9 @@ struct LostHold {
         let isCommitted = await actor.advance(
             .answer(PaymentInput(isOverdue ? .expire : .capture(amount: nil))))
         await shard.passivate(actor)
-        return isCommitted && !isOverdue
+        guard isCommitted, let after = await shard.replica.payment(lost.id) else { return false }
+        // The hold may also have ended during the wait for its lane.
+        return after.amountCaptured > 0
+            || after.openHold.map { $0.expires > shard.clock.now(isLive: after.isLive) } == true
     }
 }

@@ -110,6 +110,9 @@ final class Operations {
 
     /// Entries that count as archived, and are not. A restore's caller may have removed some.
     func violations(in books: Books) throws -> [String] {
+        for payment in books.payments where payment.isAdopted && payment.terms.capture == .manual {
+            run.count(payment.amountReceived > 0 ? "adopted_hold_captured" : "adopted_hold_ended")
+        }
         guard restoreCount == 0, let node = run.gateway.servingNodes.first else { return [] }
         return try run.gateway.archive?.holes(seenBy: run.gateway.nodes[node]) ?? []
     }
