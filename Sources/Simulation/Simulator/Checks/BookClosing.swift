@@ -27,6 +27,9 @@ struct BookClosing {
     private static let jumpDayCountMax: Int64 = 25
     /// A live account is read within a minute of a node's start, and then each half hour.
     private static let liveReading = Duration.seconds(65)
+    /// A refused file, such as one from a bank whose clock has jumped first, is retried after 30
+    /// seconds. No jump of days shortens such a pause, and all rounds may take less.
+    private static let retryPause = Duration.seconds(31)
 
     init(_ run: SimulationRun) { self.run = run }
 
@@ -59,6 +62,12 @@ struct BookClosing {
                 books.payouts.contains(where: \.isUnanswered)
             {
                 try run.world.run(for: .seconds(20))
+            }
+            let isRefused = books.breaks.contains {
+                $0.kind == .file && !$0.id.hasSuffix(":batches")
+            }
+            if isRefused && round % 4 == 2 || round == Self.roundCountMax - 4 {
+                try run.world.run(for: Self.retryPause)
             }
             if round > 0 { try passLiveDays(books) }
             try passDay(round == 0 ? 1 : dayCount(until: books, isLate: round > 1))
