@@ -184,6 +184,14 @@ import Testing
         #expect(throws: LineFault.self) { try copy.take(line, attempt: 0) }
     }
 
+    @Test("a break names two credits that both go back")
+    func crossedCredits() {
+        var walk = paidTwice
+        #expect(walk.payment.breakOfCrossedCredits(at: walk.now) == nil)
+        walk.run(.refund(amount: 1000, reason: nil, metadata: []))
+        #expect(walk.payment.breakOfCrossedCredits(at: walk.now)?.kind == .unproven)
+    }
+
     @Test("a surplus that bounces is owed again, until an operator has paid it")
     func bounce() {
         var walk = paidTwice

@@ -35,3 +35,19 @@ extension Adjustment {
         self.payment = payment.id
     }
 }
+
+extension Payment {
+    /// The break of a restored payment whose two credits both go back. The original may have heard
+    /// of them in the other order, and no record tells its surplus from a refund by the shop.
+    public func breakOfCrossedCredits(at now: Timestamp) -> ClearingBreak? {
+        guard let second = surpluses.first(where: { $0.reason == .second }),
+            amountRefunded == amountReceived, refunds.map(\.amount) == [amountReceived]
+        else { return nil }
+        return ClearingBreak(
+            id: "\(id):crossed", kind: .unproven, source: attempts[second.attempt].trace.link,
+            subject: "\(id)",
+            detail: "it was paid twice, and after the restore both credits go back: "
+                + "unless \(merchant) has refunded it, have it ask the payer to pay again",
+            since: now)
+    }
+}

@@ -433,6 +433,11 @@ struct LostMoney {
         facts += clerk.fee(of: payment, after: clearing.events, lostFrom: doubt.time())
         facts += clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         facts += clearing.breaksOfDroppedCaptures.map { .stored([.break($0)]) }
+        if let found = payment.breakOfCrossedCredits(at: shard.clock.now(isLive: payment.isLive)),
+            await replica.clearingBreak(found.id) == nil
+        {
+            facts.append(.stored([.break(found)]))
+        }
         for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
             let found = ClearingBreak(
