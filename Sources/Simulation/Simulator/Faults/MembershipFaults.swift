@@ -49,10 +49,16 @@ final class MembershipFaults {
     func loseDisk(of node: SimulatedNode, for duration: Duration) {
         ifSettled(node) { [unowned self] in
             node.crash(.powerLoss)
-            node.replaceDisk()
+            reinstall(node)
             state = .away(node, backAt: world.elapsed + duration)
             look()
         }
+    }
+
+    /// The peers may finish an upgrade without the node, and would then refuse its old program.
+    private func reinstall(_ node: SimulatedNode) {
+        node.replaceDisk()
+        node.versions = .current
     }
 
     /// Gives up, as all nodes are dead for good.
@@ -146,7 +152,7 @@ final class MembershipFaults {
             // A node that was down when it left learns of it at its next start.
             if node.hasDeparted {
                 node.crash(.kill)
-                node.replaceDisk()
+                reinstall(node)
                 node.restart()
                 state = .joining(node)
             } else if world.elapsed > askedAt + .seconds(30) {

@@ -157,7 +157,7 @@ final class NodeFaults: @unchecked Sendable {
 
     private func restartNext() {
         guard let (number, upgrades) = restarting.first else { return }
-        if upgrades { nodes[number].versions = .current }
+        if upgrades { upgrade(nodes[number]) }
         stop(nodes[number])
         world.schedule(after: Self.stopPatience + .milliseconds(100)) { [self] in
             start(number)
@@ -167,6 +167,13 @@ final class NodeFaults: @unchecked Sendable {
                 restartNext()
             }
         }
+    }
+
+    /// After its last member, the cluster would refuse a late joiner with the old program.
+    private func upgrade(_ node: SimulatedNode) {
+        node.versions = .current
+        guard nodes.allSatisfy({ !$0.hasJoined || $0.versions == .current }) else { return }
+        for other in nodes { other.versions = .current }
     }
 
     private func move(_ numbers: [Int]) -> FaultInjector.Probe {
