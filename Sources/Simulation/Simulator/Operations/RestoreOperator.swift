@@ -89,7 +89,7 @@ final class RestoreOperator {
             return "refund_was_repeated"
         }
         // These only ask for a look at adopted money, which the checks take.
-        if [":canceled", ":owner", ":reopened", ":claimed", ":unclaimed"].contains(
+        if [":canceled", ":owner", ":reopened", ":crossed", ":claimed", ":unclaimed"].contains(
             where: id.hasSuffix) || id.contains(":dropped-")
         {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
