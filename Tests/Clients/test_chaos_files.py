@@ -1,5 +1,6 @@
 """Scenarios in virtual time with an operator's node files and routing policy."""
 
+import os
 import re
 from pathlib import Path
 
@@ -54,6 +55,25 @@ def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
     told = run("chaos", "explain", path).stdout
     for words in ("node3 is us-1", "Only the live links", "A simulated Adyen plays second"):
         assert words in told
+
+
+@pytest.mark.long
+@pytest.mark.virtual
+def test_a_failure_shrinks_and_keeps_its_files(folder: Path, tmp_path: Path) -> None:
+    path, small = folder / "flawed.yaml", tmp_path / "small.yaml"
+    # The clients repeat the requests that the kill cuts off, wrongly with new keys.
+    path.write_text(
+        f"about: a\nexpect: b\ncluster: {{files: {{{NODES}}}}}\n"
+        "load: {rate: 0/s, duration: 5s, webhooks: false,\n"
+        "  workloads: [{kind: contention, size: 2, flaw: fresh-keys}]}\n"
+        "steps: [{fault: acquirer-slow, link: second, by: 3s, at: 0s, for: 4s},\n"
+        "  {fault: kill, target: every node, at: 2s, for: 1s}, {fault: backup, at: 4s}]\n"
+    )
+    done = run("chaos", "shrink", os.path.relpath(path), "--into", small, timeout=600)
+    assert done.returncode == 0, done.stderr
+    assert "fault: backup" not in small.read_text()
+    assert "node3 is us-1" in run("chaos", "explain", small).stdout
+    assert broken(*play(small))
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
-import Chaos
+package import Chaos
 import Cluster
-import ConfigText
+package import ConfigText
 import Links
 import Node
 import Payments
@@ -9,8 +9,8 @@ import Topology
 
 /// Turns the `cluster.files` of a scenario into its nodes and links. It opens no key, certificate
 /// or address that they name.
-enum ScenarioNodeFiles {
-    static func resolve(_ described: ChaosCluster) throws(CommandFailure) -> ChaosCluster {
+package enum ScenarioNodeFiles {
+    package static func resolve(_ described: ChaosCluster) throws(CommandFailure) -> ChaosCluster {
         guard var files = described.files else { return described }
         var cluster = described
         for path in files.nodes + (files.routing.map { [$0] } ?? []) {

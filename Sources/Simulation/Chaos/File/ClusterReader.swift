@@ -5,6 +5,8 @@ import Primitives
 enum ClusterReader {
     /// One thread runs all nodes, and each replica of each shard.
     private static let (nodeCountMax, shardCountMax) = (9, 1024)
+    /// The keys that node files replace.
+    static let keysOfFiles = ["nodes", "acquirers", "shards", "replicas"]
 
     static func read(
         _ root: ConfigurationSection, file: String,
@@ -158,7 +160,7 @@ enum ClusterReader {
         var files = ChaosFiles(
             nodes: [], routing: try section.optionalPath("routing", from: folder))
         guard section.has("nodes") else { return files }
-        if let key = ["nodes", "acquirers", "shards", "replicas"].first(where: cluster.has) {
+        if let key = keysOfFiles.first(where: cluster.has) {
             throw cluster.failure(key, "the node files say this", remedy: "leave it out")
         }
         files.nodes = try section.list("nodes", expecting: "paths of node files") {

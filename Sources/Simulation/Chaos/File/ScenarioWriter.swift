@@ -1,7 +1,7 @@
 import ConfigText
 import Primitives
 
-/// Writes a plan as a file that gives the same run. An operator's `files` are left out.
+/// Writes a plan as a file that gives the same run. The paths of `files` should be absolute.
 public enum ScenarioWriter {
     /// A nil value leaves its key out.
     private typealias Pairs = [(key: String, value: String?)]
@@ -33,7 +33,10 @@ public enum ScenarioWriter {
 
     /// Whether the reader takes its file.
     static func isReadable(_ plan: ChaosScenario) -> Bool {
-        (try? ScenarioFile.read(Array(text(plan).utf8), name: plan.name, file: plan.name)) != nil
+        let read = try? ScenarioFile.read(
+            Array(text(plan).utf8), name: plan.name, file: plan.name,
+            resolve: { _ in plan.cluster })
+        return read != nil
     }
 
     private static func pairs(_ cluster: ChaosCluster) -> Pairs {
@@ -53,7 +56,13 @@ public enum ScenarioWriter {
             ("edges", number(cluster.edgeCount, unless: 0)),
             ("bounds", cluster.bounds == [:] ? nil : mapping(pairs(cluster.bounds))),
         ]
-        return own + pairs(cluster.options)
+        guard let files = cluster.files else { return own + pairs(cluster.options) }
+        let paths: Pairs = [
+            ("nodes", list(files.nodes.map(scalar))), ("routing", files.routing.map(scalar)),
+        ]
+        var rest = own.filter { files.nodes.isEmpty || !ClusterReader.keysOfFiles.contains($0.key) }
+        rest.append(("files", mapping(paths)))
+        return rest + pairs(cluster.options)
     }
 
     private static func pairs(_ load: ChaosLoad) -> Pairs {

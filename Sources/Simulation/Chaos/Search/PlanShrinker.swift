@@ -28,7 +28,9 @@ public enum PlanShrinker {
             for edit in group {
                 var edited = candidate
                 edit(&edited)
-                guard edited != candidate, edited.suitsLoad else { continue }
+                guard edited != candidate, edited.cluster.suitsFiles(of: plan.cluster),
+                    edited.suitsLoad
+                else { continue }
                 if !isFile || ScenarioWriter.isReadable(edited) { candidate = edited }
             }
             guard candidate != best else { continue }
@@ -118,6 +120,17 @@ public enum PlanShrinker {
             }
         }
         return edits
+    }
+}
+
+extension ChaosCluster {
+    /// An operator's files are not edited, so the nodes and links that they name stay.
+    fileprivate func suitsFiles(of given: ChaosCluster) -> Bool {
+        guard let files else { return true }
+        guard links == given.links else { return false }
+        return files.nodes.isEmpty
+            || (places, shardCount, replicaCount)
+                == (given.places, given.shardCount, given.replicaCount)
     }
 }
 

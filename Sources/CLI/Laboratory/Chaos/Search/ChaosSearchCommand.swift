@@ -107,8 +107,16 @@ struct ChaosShrinkCommand: ParsableCommand {
     func run() throws {
         var plan = try scenarios.read(scenario)
         (plan.seed, plan.hypothesis, plan.cases) = (seed ?? plan.seed, [], [])
-        let files = plan.cluster.files.map { _ in "cluster.files cannot be shrunk" }
-        if let reason = files ?? plan.obstacle(on: .simulated)?.reason {
+        if let files = plan.cluster.files {
+            // The new scenario may be in another folder. Symbolic links stay, as a node file's own
+            // paths count from its folder.
+            func absolute(_ path: String) -> String {
+                path.hasPrefix("/") ? path : "\(Files.absolute("."))/\(path.trimmingPrefix("./"))"
+            }
+            plan.cluster.files = ChaosFiles(
+                nodes: files.nodes.map(absolute), routing: files.routing.map(absolute))
+        }
+        if let reason = plan.obstacle(on: .simulated)?.reason {
             throw CommandFailure(.usage, reason, at: scenario, remedy: "remove that part")
         }
         let outcome = try PlanOutcome.playApart(plan)

@@ -67,7 +67,8 @@ struct ChaosTrialCommand: ParsableCommand {
         var core = rlimit(rlim_cur: 0, rlim_max: 0)
         setrlimit(Int32(RLIMIT_CPU.rawValue), &time)
         setrlimit(Int32(RLIMIT_CORE.rawValue), &core)
-        let plan = try ScenarioFile.read(Array(text.utf8), name: "trial", file: "trial")
+        let plan = try ScenarioFile.read(
+            Array(text.utf8), name: "trial", file: "trial", resolve: ScenarioNodeFiles.resolve)
         Console.print(String(decoding: JSON.line(PlanOutcome.play(plan)), as: UTF8.self))
     }
 }
