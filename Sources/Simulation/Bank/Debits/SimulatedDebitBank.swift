@@ -91,6 +91,8 @@ package struct SimulatedDebitBank: SimulatedProcessor {
             }
         }
         while let (place, outcome) = agenda.next(turn) {
+            // Its page, or the command `settle`, has credited it early.
+            if outcome == .disputes, orders[place].state == .paid { undo(place, "MD06", &turn) }
             guard orders[place].state == .waiting else { continue }
             if outcome == .pays || outcome == .disputes { pay(place, &turn) }
             if outcome != .pays { undo(place, outcome == .lacksFunds ? "AM04" : "MS03", &turn) }
