@@ -46,6 +46,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
     nonisolated let deadlines: DeadlineWatch
     /// Nil until a lost payment has needed them.
     var windowMerchants: [MerchantID]?
+    /// The breaks whose lines are being adopted.
+    var adoptingBreaks: Set<String> = []
     /// By source, the last reason for an open window of doubt that was logged.
     var windowObstacles: [String: String] = [:]
 

@@ -1,5 +1,6 @@
 import Clearing
 import Cluster
+import Environment
 import Gateway
 import Links
 import Payments
@@ -236,8 +237,6 @@ struct DoubleDesk {
             await IdentityWord(treasury: treasury, link: link.name).isGiven,
             let merchant = await LostMoney(treasury: treasury).merchant(of: own, at: link.name)
         {
-            // An operator may have ended it since the list was read.
-            guard await replica.clearingBreak(found.id) == found else { return }
             _ = await adopt(found, for: merchant, note: "the identity is confirmed", isTrial: false)
             return
         } else {
@@ -262,11 +261,25 @@ struct DoubleDesk {
     func adopt(_ found: ClearingBreak, for merchant: MerchantID, note: String, isTrial: Bool) async
         -> BreakAnswer?
     {
-        let desk = BreakDesk(treasury: treasury)
-        if case .book? = found.booking?.action, !isTrial { return await desk.deliver(found) }
+        if case .book? = found.booking?.action, !isTrial {
+            return await BreakDesk(treasury: treasury).deliver(found)
+        }
         guard let line = found.line, found.booking == nil, found.commands.contains(.adopt) else {
             return .refused("\(found.refusal)")
         }
+        return await adopt(line, of: found, for: merchant, note: note, isTrial: isTrial)
+    }
+
+    /// Nil while another caller adopts the line, or if its break has changed: a mapped row has no
+    /// name, and would be adopted again once it is booked.
+    func adopt(
+        _ line: LostLine, of found: ClearingBreak, for merchant: MerchantID, note: String,
+        isTrial: Bool
+    ) async -> BreakAnswer? {
+        guard treasury.onLoop({ $0.adoptingBreaks.insert(found.id).inserted }) else { return nil }
+        defer { treasury.onLoop { _ = $0.adoptingBreaks.remove(found.id) } }
+        guard await replica.clearingBreak(found.id) == found else { return nil }
+        let desk = BreakDesk(treasury: treasury)
         let ask = BreakAsk.adopt(line, link: found.source, merchant, isTrial: isTrial)
         let answer = await desk.ask(ask, in: merchant.stem.slot)
         guard case .done(let text)? = answer else { return answer }

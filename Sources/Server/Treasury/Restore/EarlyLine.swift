@@ -70,8 +70,9 @@ enum EarlyAsk: Hashable, Sendable {
     case offer(EarlyLine, isTrial: Bool)
     /// Like `BreakAsk.enter`, with the line that is booked.
     case enter(BreakBooking, EarlyLine, isTrial: Bool)
-    /// Answered with the merchant of a payment that may take a lost refund now.
-    case merchant(ofRefund: ClearingLine, ifDisputed: Bool)
+    /// Answered with the merchant of a payment that may take a lost refund now. `hadNoRoom` is
+    /// for a line that this payment has refused before.
+    case merchant(ofRefund: ClearingLine, hadNoRoom: Bool)
 }
 
 extension EarlyLine: BinaryCodable {
@@ -98,7 +99,7 @@ extension EarlyAsk: BinaryCodable {
         case .disown(let lines): writer.fields(0, lines)
         case .offer(let line, let isTrial): writer.fields(1, line, isTrial)
         case .enter(let booking, let line, let isTrial): writer.fields(2, booking, line, isTrial)
-        case .merchant(let line, let ifDisputed): writer.fields(3, line, ifDisputed)
+        case .merchant(let line, let hadNoRoom): writer.fields(3, line, hadNoRoom)
         }
     }
 
@@ -108,7 +109,7 @@ extension EarlyAsk: BinaryCodable {
         case 0: self = .disown(try reader.field())
         case 1: self = .offer(try reader.field(), isTrial: try reader.field())
         case 2: self = .enter(try reader.field(), try reader.field(), isTrial: try reader.field())
-        case 3: self = .merchant(ofRefund: try reader.field(), ifDisputed: try reader.field())
+        case 3: self = .merchant(ofRefund: try reader.field(), hadNoRoom: try reader.field())
         default: throw .invalid(what: "ask about early lines", offset: start)
         }
     }

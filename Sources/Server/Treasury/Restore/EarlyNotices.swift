@@ -20,6 +20,7 @@ struct EarlyNotices {
 
     private static let list = "/early"
     static let taken = "its payment has taken it"
+    private static let unknownPayment = BreakAnswer.refused("its payment is unknown")
 
     // MARK: In the break's shard
 
@@ -65,8 +66,17 @@ struct EarlyNotices {
             guard !own.isEmpty else { continue }
             let locator = LineLocator(
                 source: source.name, isBank: false, view: shard.place.directory.view)
-            for (one, place) in zip(own, await locator.places(of: own.map(\.line.lookup)) ?? []) {
-                guard !shard.hasEnded, await apply(one.line, of: one.found, at: place, open) else {
+            // A payment may be adopted amid its lines, and the end of a case must not come first.
+            var unknown: Set<ClearingLine> = []
+            for (one, place) in zip(own, await locator.places(of: own.map(\.line.lookup)) ?? [])
+            where !unknown.contains(one.line.lookup) {
+                guard !shard.hasEnded,
+                    let trial = await ask(
+                        .offer(one.line, isTrial: true), of: place, about: source.name)
+                else { break }
+                if trial == Self.unknownPayment { unknown.insert(one.line.lookup) }
+                guard case .done(let text) = trial, let payment = PaymentID(text) else { continue }
+                guard await apply(one.line, of: one.found, to: payment, at: place, open) else {
                     break
                 }
             }
@@ -75,13 +85,12 @@ struct EarlyNotices {
 
     /// False without an answer: later lines must not overtake this one.
     private func apply(
-        _ line: EarlyLine, of given: ClearingBreak, at place: Int, _ open: [ClearingBreak]
+        _ line: EarlyLine, of given: ClearingBreak, to payment: PaymentID, at place: Int,
+        _ open: [ClearingBreak]
     ) async -> Bool {
-        let trial = await ask(.offer(line, isTrial: true), of: place, about: given.source)
-        guard case .done(let text)? = trial, let payment = PaymentID(text),
-            await !isDecided(line, of: payment, at: given.source),
+        guard await !isDecided(line, of: payment, at: given.source),
             await replica.clearingBreak(given.id) == given
-        else { return trial != nil }
+        else { return true }
         // The payment may have come just now, and its refunds precede a dispute or their return.
         let refunds = EarlyRefunds(treasury: treasury, source: given.source)
         guard await refunds.adopt(among: open, of: line.lookup.reference) else { return false }
@@ -127,9 +136,9 @@ struct EarlyNotices {
             let isDone = await LineClaims(treasury: treasury, source: source).disown(lines)
             return isDone ? .done("") : .refused("the lines have to be located again")
         case .offer(let line, let isTrial): return await take(line, at: source, isTrial: isTrial)
-        case .merchant(let line, let ifDisputed):
+        case .merchant(let line, let hadNoRoom):
             return await EarlyRefunds(treasury: treasury, source: source).merchant(
-                of: line, ifDisputed: ifDisputed)
+                of: line, hadNoRoom: hadNoRoom)
         case .enter(let booking, let line, let isTrial):
             return await Adjuster(treasury: treasury).enter(booking, line, isTrial: isTrial)
         }
@@ -140,7 +149,7 @@ struct EarlyNotices {
         defer { treasury.leaveLane() }
         guard let place = await treasury.attempt(of: line.lookup, at: source),
             case (let actor, var clearing)? = try? await treasury.hold(place.payment)
-        else { return .refused("its payment is unknown") }
+        else { return Self.unknownPayment }
         var answer: BreakAnswer? = .done("\(place.payment)")
         do {
             _ = try line.apply(to: &clearing, attempt: place.number)

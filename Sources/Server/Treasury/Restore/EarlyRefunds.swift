@@ -5,7 +5,8 @@ import Payments
 import Primitives
 
 /// Adopts a host's lost refunds whose lines have become breaks: once any shard has adopted their
-/// payment, or after the upgrade from a version in which a dispute kept their money.
+/// payment, once an earlier refund has come back, or after the upgrade from a version in which a
+/// dispute kept their money.
 struct EarlyRefunds {
     let treasury: Treasury
     let source: String
@@ -40,24 +41,21 @@ struct EarlyRefunds {
     private func adopt(_ line: ClearingLine, of found: ClearingBreak, at place: Int) async
         -> BreakAnswer?
     {
-        let ask = EarlyAsk.merchant(ofRefund: line, ifDisputed: PaymentID(found.subject) != nil)
+        let ask = EarlyAsk.merchant(ofRefund: line, hadNoRoom: PaymentID(found.subject) != nil)
         let named = await EarlyNotices(treasury: treasury).ask(ask, of: place, about: source)
         guard case .done(let name)? = named, let merchant = MerchantID(name),
             await treasury.replica.clearingBreak(found.id) == found
         else { return named }
-        let desk = BreakDesk(treasury: treasury)
-        let adopted = await desk.ask(
-            .adopt(.host(line), link: source, merchant, isTrial: false), in: merchant.stem.slot)
-        guard case .done(let text)? = adopted, let id = PaymentID(text) else { return adopted }
-        return await desk.answer(
-            .end(id: found.id, .book(id), amount: nil, note: EarlyNotices.taken, isTrial: false))
+        return await DoubleDesk(treasury: treasury).adopt(
+            .host(line), of: found, for: merchant, note: EarlyNotices.taken, isTrial: false)
     }
 
     /// In the payment's shard.
-    func merchant(of line: ClearingLine, ifDisputed: Bool) async -> BreakAnswer {
+    func merchant(of line: ClearingLine, hadNoRoom: Bool) async -> BreakAnswer {
         guard let place = await LostMoney(treasury: treasury).place(of: .host(line), at: source),
             let payment = await treasury.replica.payment(place.payment),
-            !ifDisputed || !payment.disputes.isEmpty
+            !hadNoRoom || !payment.disputes.isEmpty
+                || payment.refunds.contains(where: { !$0.counts })
         else { return .refused("no payment can take it") }
         return .done("\(payment.merchant)")
     }
