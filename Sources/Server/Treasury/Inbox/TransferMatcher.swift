@@ -112,8 +112,16 @@ struct TransferMatcher {
                         ?? "its file announces \(sum), which the bank has not booked",
                     money: money)
             }
+            guard age > Transfer.openDayCount else { continue }
+            // After a downtime or a jump of the clock, the other side's files may still be unread.
+            let reported = await treasury.replica.clearingBreak(one.id).map { CivilDay($0.since) }
+            let end = (reported ?? one.day).advanced(
+                by: Transfer.openDayCount - Transfer.overdueDayCount)
+            let bank = treasury.sources.first { $0.isBank && $0.isLive == link.isLive }
+            let other = one.bank == nil ? bank ?? link : link
+            let read = await treasury.replica.cursor(of: other.name).progress?.file.header.day
             one.isOpen = false
-            if age > Transfer.openDayCount { await replace([one], resolving: nil) }
+            if read ?? today(of: link) >= end { await replace([one], resolving: nil) }
         }
     }
 
