@@ -119,7 +119,8 @@ struct RestoreChecks {
         let named = staff.doubles.map(\.subject)
         // Another workload's payout, or a scheduled one, may have the same amount.
         let others = money.payouts.filter {
-            !$0.isAdopted && ($0.terms.description != nil || $0.terms.period != nil)
+            !$0.isAdopted
+                && ($0.terms.description != nil || $0.terms.period != nil || !$0.metadata.isEmpty)
         }.map { "\($0.id)" }
         var found = book.payouts.compactMap { amount -> String? in
             let ids = paid.filter { $0.amount == amount && !others.contains($0.reference) }.map(
