@@ -249,7 +249,8 @@ extension ShardGateway {
         return other
     }
 
-    /// Commits the consequence of a verified notice. True once that is done, or if it has none.
+    /// Commits the consequence of a verified notice. True once that is done, or if it has none
+    /// in this replica: only a confirmed leader may acknowledge it.
     ///
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.
     package func take(_ told: ProcessorNotice, link: String, account: MerchantID?) async -> Bool {
@@ -277,11 +278,7 @@ extension ShardGateway {
             case let needsBooks = notice.needsBooks(for: attempt, of: payment),
             asked.account == account || needsBooks && host.clusterVersion.supports(.processorActs)
         else {
-            guard await setups?.take(told, link: link, account: account) == true else {
-                return false
-            }
-            // A deposed leader may lack the attempt.
-            return await host.readBarrier() && mayAct
+            return await setups?.take(told, link: link, account: account) == true
         }
         // Both sources of one account list each of its disputes.
         if case .disputed = notice.fact,

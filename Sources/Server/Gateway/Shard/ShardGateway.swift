@@ -549,9 +549,10 @@ package actor ShardGateway: LoopActor {
     /// A late approval names the shard that sent the request, whose children may have its payment
     /// by now. True once it is committed, or on its way to them.
     func passOn(_ approval: LateApproval) async -> Bool {
-        guard let children = holding?.children, await take(approval) else {
-            return false
-        }
+        // A deposed leader may lack the attempt, or its end.
+        guard let children = holding?.children, await take(approval), await host.readBarrier(),
+            mayAct
+        else { return false }
         if case .remembered(let subject) = approval, holds(subject.payment.stem.slot) {
             return true
         }

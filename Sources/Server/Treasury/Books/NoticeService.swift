@@ -23,7 +23,10 @@ package actor NoticeService: AnsweringService {
     package init(_ gateway: ShardGateway) { (self.gateway, loop) = (gateway, gateway.loop) }
 
     package func answer(_ told: LinkedNotice, deadline: MonotonicInstant) async -> NoticeReceipt? {
-        await take(told) ? NoticeReceipt() : nil
+        // A deposed leader may lack the attempt, a later order or a child. It then has nothing to
+        // commit, and would acknowledge a notice that its successor waits for.
+        guard await take(told), await gateway.host.readBarrier(), gateway.mayAct else { return nil }
+        return NoticeReceipt()
     }
 
     /// True once the notice is committed, or is about no payment.
@@ -39,8 +42,7 @@ package actor NoticeService: AnsweringService {
                 isTaken = false
             }
         }
-        // A deposed leader may lack the attempt, or a child.
-        return await gateway.host.readBarrier() && gateway.mayAct && isTaken
+        return isTaken
     }
 
     /// True also where the shard has its merchant, and so would adopt it after a restore.
