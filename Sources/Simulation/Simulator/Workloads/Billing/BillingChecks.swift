@@ -82,6 +82,19 @@ struct BillingChecks {
         return invoice.receipts.contains { $0.payment == invoice.payment && $0.amount == 0 }
     }
 
+    /// Whether its one payment is a hold that a restore has adopted, and that ended before the copy
+    /// had the invoice. The merchant then has to void it, and to create another.
+    func hasLostHold(_ invoice: Invoice) -> Bool {
+        guard !office.isUndisturbed, invoice.paidAt == nil, let own = payment(of: invoice)
+        else { return false }
+        return own.isAdopted && own.statusName == .canceled && own.amountCaptured == 0
+    }
+
+    /// Whether the gateway has held it for that reason, and the merchant has voided it.
+    func isReplaced(_ invoice: Invoice) -> Bool {
+        hasLostHold(invoice) && office.released.contains(invoice.id) && invoice.voidedAt != nil
+    }
+
     /// - Parameter settled: the books before the last cancellations, which end all collection.
     func violations(settled: BillingBooks?) -> [String] {
         let twice = charges.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
@@ -205,7 +218,7 @@ struct BillingChecks {
         let ends = payment(of: invoice)?.attempts.map { $0.failure?.reason.declineCode ?? "-" }
         let isOwed = subscription.status.ended == nil || office.witness.wasMissed(invoice)
         let isOld = period.start.advanced(byMilliseconds: Self.recentMilliseconds) < now
-        let isLate = invoice.paidAt == nil && isOld && isOwed
+        let isLate = invoice.paidAt == nil && isOld && isOwed && !isReplaced(invoice)
         guard invoice.attemptCount > 1 || isLate, !wasDeclined(invoice.customer) else { return nil }
         return isLate
             ? "P3 \(invoice.id) is \(invoice.status), \(invoice.collection): \(ends ?? [])"

@@ -1,6 +1,7 @@
 import Chaos
 import Clearing
 import Gateway
+import Links
 import Node
 import Payments
 import Primitives
@@ -122,7 +123,11 @@ final class BillingOffice {
             try run.awaitCalm()
             let restoreCount = run.operations.restoreCount
             try rest()
-            let isOpen = try !run.operations.doubts().isEmpty
+            // The test clock closes no window of live mode.
+            let live = run.counterparts.links.filter(\.isLive).map(\.name)
+            let isOpen = try run.operations.doubts().contains {
+                !live.contains(BookSource($0)?.link ?? "")
+            }
             // A hold at Adyen, and a debit at a bank, may show only after a week or two.
             try BookClosing(run).passDay(isOpen && (2...3).contains(dayCount) ? 5 : 1)
             try rest()
@@ -132,7 +137,7 @@ final class BillingOffice {
             let books = try readAll()
             let held = books.invoices.filter { $0.collection == .held }
             let checks = BillingChecks(books, money, self)
-            for invoice in held { release(invoice, isCharged: checks.isCharged(invoice)) }
+            for invoice in held { release(invoice, checks) }
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
             if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
@@ -160,10 +165,12 @@ final class BillingOffice {
         }
     }
 
-    private func release(_ invoice: Invoice, isCharged: Bool) {
+    private func release(_ invoice: Invoice, _ checks: BillingChecks) {
+        let isCharged = checks.isCharged(invoice)
+        let canPay = !debtors.contains(invoice.customer) && !checks.hasLostHold(invoice)
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
-        let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
+        let action = isCharged || canPay ? "pay" : "void"
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
     }
