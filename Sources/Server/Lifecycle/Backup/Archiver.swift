@@ -211,20 +211,50 @@ package actor Archiver: LoopActor {
         replica.host.onLoop { $0.archivedIndex = index }
     }
 
+    /// Until a copy or a child has a backup, a restore replays its log from the start.
+    private var isReplayedFromStart: Bool {
+        get async {
+            await replica.restoration() != nil || replica.group.rawValue >= replica.host.shardCount
+        }
+    }
+
+    /// A base copy that begins now is of the stored state, which is a little older.
+    private func expiry(ofLogAt stamp: Timestamp, _ base: Timestamp?) -> Timestamp {
+        max(stamp.advanced(byMilliseconds: parts.retention + 3_600_000), base ?? stamp)
+    }
+
     private func follow() async {
         guard replica.host.isReplica,
             node.confirmedTopology.slots.state(of: replica.group) != .cancelled
         else { return keepLog(after: nil) }
         let history = await replica.catalog().history
         guard !history.isEmpty else {
-            // Until a copy or a child has a backup, a restore replays its log from the start.
-            let isCopy = await replica.restoration() != nil
-            return keepLog(
-                after: isCopy || replica.group.rawValue >= replica.host.shardCount ? 0 : nil)
+            return keepLog(after: await isReplayedFromStart ? 0 : nil)
         }
         let (known, applied) = replica.host.onLoop { ($0.archivedIndex ?? 0, $0.applied) }
         guard known < applied else { return }
-        keepLog(after: (try? await run { try $0.head(of: history) })?.index ?? known)
+        guard let head = try? await run({ try $0.head(of: history) }),
+            (try? await fillGap(before: head, after: known)) != nil
+        else { return keepLog(after: known) }
+        keepLog(after: head.index)
+    }
+
+    /// Archives the entries that a leader has skipped, as it got them only in a snapshot. No
+    /// restore could pass them until the next full copy.
+    private func fillGap(before head: ArchiveHead, after known: LogIndex) async throws {
+        guard known < head.wholeAfter, !node.onLoop({ $0.isClosed }) else { return }
+        let catalog = await replica.catalog()
+        guard await isReplayedFromStart || catalog.base != nil else { return }
+        let expires = expiry(ofLogAt: head.stamp, catalog.base?.expires)
+        var index = max(known, catalog.base?.index ?? 0)
+        while case let entries = await nextEntries(after: index).filter({
+            $0.index <= head.wholeAfter
+        }),
+            let last = entries.last, try await run({ try $0.successor(of: catalog.history) }) == nil
+        {
+            try await run { try $0.write(entries, of: catalog.history, expires: expires) }
+            index = last.index
+        }
     }
 
     func beginWork(_ job: String, _ gateway: ShardGateway) throws -> WorkGuard.Mark {
@@ -278,10 +308,7 @@ package actor Archiver: LoopActor {
         guard await replica.host.readBarrier(), gateway.mayAct else {
             throw ArchiveError.leaderChanged
         }
-        // A base copy that begins now is of the stored state, which is a little older.
-        let expires = max(
-            head.stamp.advanced(byMilliseconds: parts.retention + 3_600_000),
-            catalog.base?.expires ?? head.stamp)
+        let expires = expiry(ofLogAt: head.stamp, catalog.base?.expires)
         let end = await replica.host.applied
         // Before any fence, which names a child.
         try await shared.writeLayout()
