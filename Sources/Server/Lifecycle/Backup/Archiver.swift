@@ -247,12 +247,12 @@ package actor Archiver: LoopActor {
         guard await isReplayedFromStart || catalog.base != nil else { return }
         let expires = expiry(ofLogAt: head.stamp, catalog.base?.expires)
         var index = max(known, catalog.base?.index ?? 0)
-        while case let entries = await nextEntries(after: index).filter({
+        while case let skipped = await nextEntries(after: index).filter({
             $0.index <= head.wholeAfter
         }),
-            let last = entries.last, try await run({ try $0.successor(of: catalog.history) }) == nil
+            let last = skipped.last, try await run({ try $0.successor(of: catalog.history) }) == nil
         {
-            try await run { try $0.write(entries, of: catalog.history, expires: expires) }
+            try await run { try $0.write(skipped, of: catalog.history, expires: expires) }
             index = last.index
         }
     }
