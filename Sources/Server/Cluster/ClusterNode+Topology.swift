@@ -194,6 +194,16 @@ extension ClusterNode {
         onLoop { max($0.ownTopology.version, $0.provenVersion) }
     }
 
+    /// Whether `version` is about to rise: the node has just joined, or has heard of a newer one.
+    /// Loop only.
+    public nonisolated var isVersionBehind: Bool {
+        onLoop { node in
+            node.currentTopology.isFounded
+                ? node.currentTopology.version > node.version
+                : !node.seat.founding.nodes.contains { $0.id == node.seat.member }
+        }
+    }
+
     /// The intended members of a group; nil before the cluster is founded.
     package nonisolated func target(of group: GroupID) -> GroupTarget? {
         target(of: group, by: confirmedTopology)

@@ -18,6 +18,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     }
 
     public nonisolated var clusterVersion: ClusterVersion { node.version }
+    public nonisolated var isVersionBehind: Bool { node.isVersionBehind }
     public nonisolated var agreedTime: Timestamp? {
         if case .agreed(let time) = node.time { time } else { nil }
     }

@@ -6,6 +6,8 @@ public import Primitives
 public protocol MerchantGateway: Sendable {
     /// The version that all nodes can read. Requests leave out facts of newer versions. Loop only.
     var clusterVersion: ClusterVersion { get }
+    /// Whether the cluster may work in a newer version already. Loop only.
+    var isVersionBehind: Bool { get }
     /// Civil time, as the cluster's nodes agree on it; nil where they do not. Loop only.
     var agreedTime: Timestamp? { get }
     /// Nil where every request begins at once.
@@ -27,6 +29,7 @@ public protocol MerchantGateway: Sendable {
 }
 
 extension MerchantGateway {
+    public var isVersionBehind: Bool { false }
     public var agreedTime: Timestamp? { nil }
     public var admission: AdmissionGate? { nil }
     public var workGuard: WorkGuard? { nil }

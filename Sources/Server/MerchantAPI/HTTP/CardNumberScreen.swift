@@ -110,6 +110,7 @@ extension MerchantService {
         for names: [String], of caller: Caller, by deadline: MonotonicInstant
     ) async throws(APIError) {
         let reader = MerchantReader(service: self, caller: caller, deadline: deadline)
+        guard !gateway.isVersionBehind else { throw .beingUpdated }
         var exempt: [ExemptField] = []
         if caller.access != .publishable, gateway.clusterVersion.supports(.textExemptions),
             case .object(.account(let account)?) = try await reader.ask(.account)

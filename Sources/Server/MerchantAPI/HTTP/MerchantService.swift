@@ -216,6 +216,15 @@ public actor MerchantService {
         exchange.trace = context
     }
 
+    /// An older version would refuse or drop newer parameters. A node catches up within a few round
+    /// trips, and payments go on without a quorum of the meta group.
+    @inline(never)
+    private func awaitVersion(since start: MonotonicInstant) async {
+        while gateway.isVersionBehind, loop.now - start < .seconds(3) {
+            await loop.sleep(for: .milliseconds(25))
+        }
+    }
+
     private func serve(
         _ exchange: inout Exchange, in version: APIVersion?
     ) async throws(APIError) -> Answer {
@@ -223,6 +232,7 @@ public actor MerchantService {
         let segments = try RequestPath.segments(exchange.request.path)
         // Known before the authentication, so that rejections are counted by route too.
         exchange.match = RouteMatch(method: exchange.request.method, segments: segments)
+        if gateway.isVersionBehind { await awaitVersion(since: exchange.request.receivedAt) }
         var caller = try await caller(of: exchange.request)
         caller.version = version
         try note(caller, in: &exchange)

@@ -89,7 +89,12 @@ final class RacingShop {
                     client.send(command.method, command.path, command.form, key: key) { answer in
                         // A deletion takes no key, and a closing refuses replays too.
                         if let first = answers[place], command.method == "POST", !self.isClosing {
-                            self.expect(first["id"] == answer["id"], "\(command.name) ran twice")
+                            let both = [first, answer].map {
+                                ($0["id"] ?? $0["error"]?["message"])?.text ?? ""
+                            }
+                            self.expect(
+                                first["id"] == answer["id"],
+                                "\(command.name) has two answers: \(both)")
                         }
                         if answers[place]?["id"] == nil { answers[place] = answer }
                     }
