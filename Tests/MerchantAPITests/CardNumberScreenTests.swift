@@ -50,6 +50,17 @@ struct CardNumberScreenTests {
         #expect(response.status == 200, "\(response.errorLine)")
     }
 
+    @Test("a node that stays behind the cluster's version gives no final refusal")
+    func newMember() async {
+        let world = TestWorld(version: .first)
+        let form = "metadata[voucher]=6228+4801+2345+6790+013"
+        #expect(await world.post("/v1/customers", form).status == 400)
+        world.gateway.fallBehind()
+        // The request has waited for the version in vain.
+        world.loop.advance(by: .seconds(3))
+        #expect(await world.post("/v1/customers", form).status == 503)
+    }
+
     @Test("without an answer about exemptions, the caller is told to retry")
     func unknownExemptions() async {
         let world = TestWorld()

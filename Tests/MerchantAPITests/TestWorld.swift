@@ -68,6 +68,7 @@ final class ScriptedGateway: MerchantGateway {
         var queries: [MerchantQuery] = []
         var unisolatedCount = 0
         var resolveCount = 0
+        var isVersionBehind = false
         var commandReply = CommandReply.failure(.unavailable)
         var queryReply: QueryReply?
     }
@@ -89,6 +90,9 @@ final class ScriptedGateway: MerchantGateway {
     var requests: [MerchantRequest] { state.withLock { $0.requests } }
     var queries: [MerchantQuery] { state.withLock { $0.queries } }
 
+    var isVersionBehind: Bool { state.withLock { $0.isVersionBehind } }
+
+    func fallBehind() { state.withLock { $0.isVersionBehind = true } }
     func reply(_ reply: CommandReply) { state.withLock { $0.commandReply = reply } }
     func reply(_ reply: QueryReply) { state.withLock { $0.queryReply = reply } }
 
