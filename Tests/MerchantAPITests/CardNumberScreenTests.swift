@@ -1,5 +1,6 @@
 import MerchantAPI
 import Payments
+import Primitives
 import Requests
 import Testing
 
