@@ -118,6 +118,12 @@ extension Payment {
         if found.detail == PaymentClearing.earlyDispute {
             return disputes.contains { -$0.amount == found.money?.amount.minorUnits }
         }
+        // The notice of a surplus's refund has overtaken that credit. Its line books the refund.
+        if found.kind == .state, found.id.hasPrefix(ClearingBreak.prefix(ofRefundsOf: id)),
+            surpluses.contains(where: { -$0.amount.minorUnits == found.money?.amount.minorUnits })
+        {
+            return true
+        }
         return refunds.contains { refund in
             refund.processorID.map { ClearingBreak.id(ofRefund: $0, in: id) } == found.id
         }

@@ -181,7 +181,7 @@ extension ClearingBreak {
         "\(payment):failed-capture-\(part(id))"
     }
 
-    fileprivate static func prefix(ofRefundsOf payment: PaymentID) -> String {
+    static func prefix(ofRefundsOf payment: PaymentID) -> String {
         "\(payment):refunded-"
     }
 
