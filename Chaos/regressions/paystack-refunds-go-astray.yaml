@@ -11,5 +11,5 @@ load:
   webhooks: false
   workloads:
     - kind: acts
-      stories: surplus_by_hand lost_surplus_refund undeducted_refund
-cases: [surplus_by_hand, lost_surplus_refund, undeducted_refund]
+      stories: surplus_by_hand lost_surplus_refund undeducted_refund early_surplus_refund
+cases: [surplus_by_hand, lost_surplus_refund, undeducted_refund, early_surplus_refund]

@@ -20,6 +20,8 @@ public enum ActStory: String, CaseIterable, Sendable {
     case otherAmount = "other_amount"
     /// One batch has a late payer's money, and its refund by hand.
     case surplusByHand = "surplus_by_hand"
+    /// The notice of that refund comes, and that of the money does not.
+    case earlySurplusRefund = "early_surplus_refund"
     /// The refund of a late payer's money is lost.
     case lostSurplusRefund = "lost_surplus_refund"
     /// Paystack fails a refund that it has confirmed.

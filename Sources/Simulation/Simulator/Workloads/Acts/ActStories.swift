@@ -19,6 +19,8 @@ extension ActStory {
         case .otherAmount:
             ["holds", lost, "500 advice count 1", "other-amount all count 1", "captures"]
         case .surplusByHand: ["asks", "expire", "an hour passes", lost, "is paid", "refund"]
+        case .earlySurplusRefund:
+            ["asks", "expire", "an hour passes", lost, "is paid", "reset", "refund"]
         case .lostSurplusRefund:
             ["asks", "expire", "an hour passes", "disconnect before advice count 1", "is paid"]
         case .undeductedRefund: ["asks", "is paid", "refunds", "an hour passes", "return"]
@@ -38,6 +40,8 @@ extension ActStory {
         case .earlyReturn, .undeductedRefund: one.theirs.contains { $0.count(.refundFailed) > 0 }
         case .earlyLine, .otherAmount: payment.amountReceived > 0
         case .surplusByHand, .lostSurplusRefund: !payment.surpluses.isEmpty
+        case .earlySurplusRefund:
+            !payment.surpluses.isEmpty && !one.breaks.contains { $0.id.contains(":refunded-") }
         }
     }
 
