@@ -169,27 +169,45 @@ import Testing
             walk.hear(.refused(code: "05"), of: walk.payment.surpluses[0].refunds.last)
         }
         let (link, now) = (walk.payment.attempts[0].trace.link, walk.now)
-        func window(_ kind: Doubt.Kind) -> WindowOfDoubt {
-            let end = now.advanced(byMilliseconds: 1)
-            return WindowOfDoubt([Doubt(about: link, kind, isLive: false, from: now, until: end)])
-        }
-        #expect(window(.statements).holdsSurpluses(of: walk.payment) == !isRefused)
-        #expect(!window(.books).holdsSurpluses(of: walk.payment))
         let lost = AcquirerTrace(link: link, shard: 0, sequence: 777, transmittedAt: now)
         let line = walk.line(.refund, second, of: lost)
         #expect(kind(walk.book(line)) == .state)
-        var copy = PaymentClearing(walk.payment, in: walk.context, window: window(.books))
+        var copy = PaymentClearing(walk.payment, in: walk.context, window: window(walk, .books))
         _ = try copy.take(line, attempt: 0)
         #expect(copy.payment.surpluses[0].state == .returned)
         #expect(throws: LineFault.self) { try copy.take(line, attempt: 0) }
     }
 
-    @Test("a break names two credits that both go back")
-    func crossedCredits() {
-        var walk = paidTwice
-        #expect(walk.payment.breakOfCrossedCredits(at: walk.now) == nil)
-        walk.run(.refund(amount: 1000, reason: nil, metadata: []))
-        #expect(walk.payment.breakOfCrossedCredits(at: walk.now)?.kind == .unproven)
+    private func window(_ walk: PayerWalk, _ kind: Doubt.Kind, closer: Doubt.Closer? = nil)
+        -> WindowOfDoubt
+    {
+        var doubt = Doubt(
+            about: walk.payment.attempts[0].trace.link, kind, isLive: false, from: walk.now,
+            until: walk.now.advanced(byMilliseconds: 1))
+        doubt.closer = closer
+        return WindowOfDoubt([doubt])
+    }
+
+    @Test("a copy returns a wrong amount at once, except through a bank")
+    func surplusInDoubt() {
+        var walk = waiting()
+        walk.hear(.received(PayerCredit(id: "E2", amount: 5, currency: "eur")))
+        #expect(window(walk, .statements).order(ofSurplusesOf: walk.payment) == nil)
+        #expect(window(walk, .books).order(ofSurplusesOf: walk.payment) != nil)
+    }
+
+    @Test("a copy keeps a second credit if the first has gone back", arguments: [false, true])
+    func crossedCredits(isCrossed: Bool) throws {
+        var walk = waiting()
+        for credit in [first, second] { walk.hear(.received(credit)) }
+        #expect(window(walk, .books).order(ofSurplusesOf: walk.payment) == nil)
+        if isCrossed { walk.run(.refund(amount: 1000, reason: nil, metadata: [])) }
+        #expect((walk.payment.breakOfCrossedCredits(at: walk.now) != nil) == isCrossed)
+        let closed = window(walk, .books, closer: .records)
+        let input = try #require(closed.order(ofSurplusesOf: walk.payment))
+        for case let command? in [input.first, input.command] { walk.run(command) }
+        let state = walk.payment.surpluses[0].state
+        #expect(state == (isCrossed ? .refused(code: "crossed") : .sending))
     }
 
     @Test("a surplus that bounces is owed again, until an operator has paid it")

@@ -218,14 +218,23 @@ public struct WindowOfDoubt: Hashable, Sendable {
         return max(ordered, releases.compactMap(\.self).min() ?? ordered)
     }
 
-    /// Whether the original may have sent back a surplus that is owed here. A processor refuses a
-    /// second refund, but a bank would pay it.
-    public func holdsSurpluses(of payment: Payment) -> Bool {
-        payment.surpluses.contains {
-            let attempt = payment.attempts[$0.attempt]
-            guard $0.state == .owed, let doubt = doubts[attempt.trace.link] else { return false }
-            return doubt.isOpen && doubt.kind == .statements && attempt.created < doubt.end
+    /// The input that orders the refunds of owed surpluses; nil while they wait. A bank would pay a
+    /// refund that the original has made again. Of two credits, the original may have returned the
+    /// other one: the surplus then counts as refused, so that an operator decides.
+    public func order(ofSurplusesOf payment: Payment) -> PaymentInput? {
+        let order = PaymentCommand.payer(.orderRefunds)
+        var input = PaymentInput(order)
+        for surplus in payment.surpluses where surplus.state == .owed {
+            let attempt = payment.attempts[surplus.attempt]
+            let merchant = attempt.arrangement?.payee == .merchant ? payment.merchant : nil
+            let source = BookSource(link: attempt.trace.link, merchant: merchant)
+            guard let doubt = doubts["\(source)"], attempt.created < doubt.end else { continue }
+            if doubt.isOpen, doubt.kind == .statements || surplus.reason == .second { return nil }
+            guard surplus == payment.crossedCredit, surplus.refunds.isEmpty else { continue }
+            let refusal = surplus.command(.refused(refund: 0, code: "crossed"))
+            input = PaymentInput(first: order, then: refusal)
         }
+        return input
     }
 
     /// Whether an open effect must not be sent yet. Those from before the opening go: the

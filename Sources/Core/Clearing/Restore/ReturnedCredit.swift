@@ -37,17 +37,23 @@ extension Adjustment {
 }
 
 extension Payment {
-    /// The break of a restored payment whose two credits both go back. The original may have heard
-    /// of them in the other order, and no record tells its surplus from a refund by the shop.
+    /// The second credit of a payment whose first one has gone back whole. An original may have
+    /// heard of them in the other order, and no record tells its surplus from a refund by the shop.
+    var crossedCredit: Surplus? {
+        guard amountRefunded == amountReceived, refunds.map(\.amount) == [amountReceived] else {
+            return nil
+        }
+        return surpluses.first { $0.reason == .second && $0.isHeld }
+    }
+
+    /// Tells the operator of a restored shard how to decide on that credit.
     public func breakOfCrossedCredits(at now: Timestamp) -> ClearingBreak? {
-        guard let second = surpluses.first(where: { $0.reason == .second }),
-            amountRefunded == amountReceived, refunds.map(\.amount) == [amountReceived]
-        else { return nil }
+        guard let second = crossedCredit else { return nil }
         return ClearingBreak(
             id: "\(id):crossed", kind: .unproven, source: attempts[second.attempt].trace.link,
             subject: "\(id)",
-            detail: "it was paid twice, and after the restore both credits go back: "
-                + "unless \(merchant) has refunded it, have it ask the payer to pay again",
+            detail: "it was paid twice, and one credit has gone back: unless \(merchant) has "
+                + "ordered that refund, surplus \(second.number) is due to it, not to the payer",
             since: now)
     }
 }

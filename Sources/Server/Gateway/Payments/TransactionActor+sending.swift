@@ -324,10 +324,9 @@ extension TransactionActor {
             defer { mark.end() }
             last = surplus.number
             var input: Input?
-            if surplus.state == .owed, !shard.window.holdsSurpluses(of: payment) {
-                input = .answer(PaymentInput(.payer(.orderRefunds)))
-            }
-            if surplus.state != .owed, let trace = surplus.refunds.last,
+            if surplus.state == .owed {
+                input = shard.window.order(ofSurplusesOf: payment).map(Input.answer)
+            } else if let trace = surplus.refunds.last,
                 let operation = LinkOperation(
                     surplus, of: payment, isRepeat: sentEffects.contains(trace.sequence))
             {
