@@ -40,7 +40,9 @@ extension Payment {
     /// The second credit of a payment whose first one has gone back whole. An original may have
     /// heard of them in the other order, and no record tells its surplus from a refund by the shop.
     var crossedCredit: Surplus? {
-        guard amountRefunded == amountReceived, refunds.map(\.amount) == [amountReceived] else {
+        guard amountRefunded == amountReceived, refunds.map(\.amount) == [amountReceived],
+            refunds[0].reason == nil
+        else {
             return nil
         }
         return surpluses.first { $0.reason == .second && $0.isHeld }
