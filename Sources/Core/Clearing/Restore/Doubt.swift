@@ -199,6 +199,15 @@ public struct WindowOfDoubt: Hashable, Sendable {
         }
     }
 
+    /// Whether an order has waited for records that have come, and follows the original's capture.
+    public func recordsHaveReleased(_ effect: Effect, of payment: Payment) -> Bool {
+        guard !doubts.isEmpty, let doubt = doubt(about: effect, of: payment),
+            doubt.closer == .records, !doubt.hasAllAttempts, let closedAt = doubt.closedAt,
+            let capture = payment.captureEffect, capture.trace.transmittedAt < doubt.end
+        else { return false }
+        return effect.trace.transmittedAt >= doubt.firstEnd && effect.trace.transmittedAt < closedAt
+    }
+
     private func doubt(about effect: Effect, of payment: Payment) -> Doubt? {
         let merchant = payment.isPaidToMerchant ? payment.merchant : nil
         return doubts["\(BookSource(link: effect.trace.link, merchant: merchant))"]

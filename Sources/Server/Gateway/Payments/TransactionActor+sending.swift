@@ -356,6 +356,7 @@ extension TransactionActor {
         if shard.window.openCount > 0, shard.window.holds(effect, of: payment, at: now) {
             return nil
         }
+        if await UnreportedRefund(shard: shard).beginsHold(of: effect, of: payment) { return nil }
         if case .refund(let number) = effect.kind, await shard.holds(.refund(id, number: number)) {
             return nil
         }

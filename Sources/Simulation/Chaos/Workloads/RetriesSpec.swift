@@ -34,6 +34,7 @@ public enum RestoreStory: String, CaseIterable, Sendable {
     case refundSettlesLate = "refund_settles_late"
     case captureOutlivesKey = "capture_outlives_key"
     case debitFallsDue = "debit_falls_due"
+    case settledElsewhere = "settled_elsewhere"
     case adoptedBetweenReaders = "adopted_between_readers"
 
     fileprivate var links: [ChaosCluster.AcquirerKind] {
@@ -41,7 +42,7 @@ public enum RestoreStory: String, CaseIterable, Sendable {
         case .lostFollowUps, .adoptedBetweenReaders: [.iso8583]
         case .amidPreparation: [.stripe]
         case .paidBetweenRestores, .refundSettlesLate: [.stripe, .pix]
-        case .captureOutlivesKey: [.adyen]
+        case .captureOutlivesKey, .settledElsewhere: [.adyen]
         case .debitFallsDue: [.stripe, .sepa]
         }
     }

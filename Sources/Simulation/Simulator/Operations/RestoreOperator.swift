@@ -114,6 +114,10 @@ final class RestoreOperator {
         let isFailed =
             switch HeldOrder(breakID: id) {
             case .deferral?: try !isUnknown(found)
+            case .refund(let payment, let number)? where found.detail.contains("no report"):
+                try GatewaySnapshot.read(gateway).payments.contains {
+                    $0.id == payment && !isUnmade(refund: number, of: $0)
+                }
             case .refund?, .payout?: gateway.world.random.chance(1, in: 2)
             case nil: false
             }
@@ -160,6 +164,11 @@ final class RestoreOperator {
             case .refund(let number) = effect.kind,
             found.id == "\(payment.id):unconfirmed-\(number)"
         else { return false }
+        return isUnmade(refund: number, of: payment)
+    }
+
+    /// Whether its processor has only those refunds of this amount that have their answers.
+    private func isUnmade(refund number: Int, of payment: Payment) -> Bool {
         let amount = payment.refunds[number].amount
         let answeredCount = payment.effects.count {
             !$0.isOpen && payment.movement(of: $0) == -amount

@@ -32,6 +32,7 @@ struct RestoreStories {
         case .paidBetweenRestores: try payBetweenRestores(at: processor)
         case .refundSettlesLate: try settleRefundLate(at: processor)
         case .captureOutlivesKey: try outliveKey(at: processor)
+        case .settledElsewhere: try loseExternalRefund(at: processor)
         case .debitFallsDue: try letDebitFallDue()
         }
     }
@@ -153,6 +154,22 @@ struct RestoreStories {
         try post("/v1/refunds", refund, key: "refund")
         run.injector.setDark(false)
         try run.desk.wait("the bank's list") { try !run.operations.doubts().contains("pix") }
+    }
+
+    /// The original acknowledges the refund's notice, and no report has the payment.
+    private func loseExternalRefund(at adyen: WorldProcessor) throws {
+        let refund = "amount=100&payment_intent=\(try order(Self.card)())"
+        try run.desk.wait("the capture") { has(.capture, at: adyen) && run.counterparts.isQuiet }
+        adyen.tell("settle-elsewhere")
+        try run.desk.wait("the other acquirer") { has(.elsewhere, at: adyen) }
+        try run.operations.backUp()
+        try restore {
+            try post("/v1/refunds", refund, key: "refund")
+            try run.desk.wait("the refund's notice") {
+                run.counterparts.isQuiet && adyen.lines.contains { $0.kind == .refund }
+            }
+        }
+        try post("/v1/refunds", refund, key: "refund")
     }
 
     /// A new leader cannot know that the capture was never sent, or that its hold has ended.
