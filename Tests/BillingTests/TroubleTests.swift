@@ -394,6 +394,20 @@ struct TroubleTests {
         #expect(world.billing.balance == 0 && world[id].collection == .none)
     }
 
+    @Test("a renewal whose lost hold has ended gets one second payment, which pays it")
+    func endedHold() throws {
+        _ = try world.subscribe(world.price(1000))
+        world.issuer = .isUnreachable
+        try world.advance(days: 30, hours: 2)
+        let (id, first) = (world.last.id, world.last.payment)
+        #expect(try world.give(.replacePayment(id)).payment != nil)
+        #expect(try world.give(.replacePayment(id)).facts.isEmpty)
+        world.issuer = .approves
+        try world.advance(days: 1)
+        #expect(world[id].amountPaid == 1000 && world[id].payment != first)
+        #expect(world.attempts.last?.plan.payment == world[id].payment)
+    }
+
     @Test("the invoices and payments of one night sort as their subscriptions do")
     func order() throws {
         let price = world.price(1000)

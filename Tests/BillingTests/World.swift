@@ -112,7 +112,8 @@ final class World {
         }
         if let (id, terms) = decision.payment {
             let invoice = self[try #require(terms.details.invoice)]
-            #expect(payments[invoice.id] == nil && invoice.payment == id)
+            let isSecond = if case .replacePayment = input { true } else { false }
+            #expect((payments[invoice.id] != nil) == isSecond && invoice.payment == id)
             #expect(terms.amount.minorUnits == invoice.amountDue)
             #expect((currency.chargeMinimum...currency.chargeMaximum).contains(invoice.amountDue))
             payments[invoice.id] = CollectionProgress(.untried, version: 1)

@@ -4,7 +4,7 @@ public import Primitives
 // Safety, as far as it is decided here:
 // - A period and its invoice are one decision, and the invoice's id follows from the period.
 // - Every period that began before a subscription's end gets its invoice: see `LateDrafts`.
-// - An invoice gets its one payment in the decision that finalizes it.
+// - An invoice gets its one payment in the decision that finalizes it. A restore may replace it.
 // - No attempt is directed, and no invoice voided or paid otherwise, while an attempt is running.
 // - A customer's balance changes only together with a transaction of that amount.
 // - A period or an attempt that was due before a reopening is charged only by the merchant's wish.
@@ -128,6 +128,10 @@ public enum BillingEngine {
         case .adopt(let id, let payment, let amount):
             guard var invoice = try open(id, in: work) else { return }
             try restored.adopt(payment, of: amount, for: &invoice)
+            work.put(invoice)
+        case .replacePayment(let id):
+            guard var invoice = try open(id, in: work) else { return }
+            restored.replacePayment(of: &invoice)
             work.put(invoice)
         case .recount(let id, let payment, let amount):
             guard var invoice = try open(id, in: work) else { return }

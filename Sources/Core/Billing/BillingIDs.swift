@@ -32,6 +32,11 @@ public struct BillingIDs: Sendable {
         PaymentID(stem: stem("payment", of: invoice))
     }
 
+    /// Replaces that payment if a restore has brought it as a hold that has ended.
+    public func secondPayment(of invoice: InvoiceID) -> PaymentID {
+        PaymentID(stem: stem("second payment", of: invoice))
+    }
+
     /// The invoice that asks again for the returned debit of another.
     func claim(_ number: UInt64, of invoice: InvoiceID) -> InvoiceID {
         InvoiceID(stem: stem("claim \(number)", of: invoice))

@@ -25,6 +25,8 @@ public enum BillingInput: Sendable {
     case hold(InvoiceID)
     /// A payment that a restore has adopted pays the invoice, in place of its own.
     case adopt(InvoiceID, PaymentID, amount: Int64)
+    /// Its payment is a hold that a restore has adopted, and is known to have ended without money.
+    case replacePayment(InvoiceID)
     /// The present amount of a payment whose money the invoice has taken. It may be repeated.
     case recount(InvoiceID, PaymentID, amount: Int64)
     /// A step of an invoice's `CreditSearch`, begun at this version of it: the invoices that credit

@@ -75,7 +75,7 @@ struct Finalizing {
         work.tell(.invoiceFinalized, invoice.id.row)
     }
 
-    private func terms(of invoice: Invoice) -> PaymentTerms {
+    func terms(of invoice: Invoice) -> PaymentTerms {
         let description =
             switch invoice.reason {
             case .creation: "Subscription creation"

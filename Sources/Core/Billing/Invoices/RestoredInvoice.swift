@@ -20,6 +20,17 @@ struct RestoredInvoice {
         }
     }
 
+    /// Its attempt stays due.
+    func replacePayment(of invoice: inout Invoice) {
+        guard invoice.status == .open, !invoice.isRunning,
+            invoice.payment == work.ids.payment(of: invoice.id)
+        else { return }
+        let id = work.ids.secondPayment(of: invoice.id)
+        invoice.finalization?.payment = id
+        (invoice.followedVersion, invoice.chargeNumber) = (0, nil)
+        work.outcome.payment = (id, Finalizing(work: work).terms(of: invoice))
+    }
+
     /// The invoice's own payment must have no attempt under way. The invoice is still running in
     /// the entry that cancels that payment as a duplicate.
     func adopt(

@@ -34,7 +34,8 @@ struct Collector: Sendable {
             shard: shard, invoice: invoice, directive: directive, input: input, deadline: deadline)
         let payment = await shard.replica.payment(paymentID)
         switch (directive, payment) {
-        case (.attempt(let plan), let payment?) where payment.takesAttempt:
+        case (.attempt(let plan), let payment?)
+        where payment.takesAttempt || InvoicePayment(shard).isEndedHold(payment, of: invoice):
             await attempt(plan, on: payment, errand)
         case (.cancelPayment, let payment?) where payment.takesAttempt:
             _ = await errand.run(.cancelPayment(paymentID, reason: .automatic))
@@ -100,6 +101,15 @@ struct Collector: Sendable {
         case .hold: return await errand.commit(.hold(invoice.id))
         case .adopt(let charge): return await errand.adopt(charge)
         case .claim(let charge): return await errand.adopt(charge, claimingFor: plan.method)
+        }
+        guard payment.takesAttempt else {
+            // Until the window closes, the records may still show the hold's capture.
+            if !shard.window.mayLackAttempts(of: invoice.owner) {
+                await errand.replace(payment)
+            } else if !plan.isAutomatic {
+                await errand.commit(.hold(invoice.id))
+            }
+            return
         }
         if plan.isAutomatic, let method,
             let standing = await EarlierDeclines(shard).standing(of: method, with: payment.id),
@@ -186,6 +196,13 @@ private struct Errand {
             return await shard.proposeCertainly([standing.storing])
         }
         return await desk.commit(input, of: invoice.customer)?.directive == directive && isStored
+    }
+
+    /// Gives the invoice a second payment, unless its first has changed meanwhile.
+    func replace(_ ended: Payment) async {
+        await commit(.replacePayment(invoice.id), holding: [.payment(ended.id)]) {
+            await shard.replica.payment(ended.id)?.version == ended.version ? [] : nil
+        }
     }
 
     /// Lets an adopted charge pay the invoice.

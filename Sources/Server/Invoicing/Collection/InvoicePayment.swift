@@ -85,8 +85,22 @@ struct InvoicePayment {
             let invoice: Invoice = await shard.replica.stored(id.stem)
         else { return nil }
         let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
-        let isOwn = payment.terms.details.session != nil || ids.payment(of: id) == payment.id
+        guard payment.terms.details.session == nil else { return invoice }
+        let isOwn =
+            ids.payment(of: id) == payment.id
+            ? invoice.payment == payment.id || invoice.payment != ids.secondPayment(of: id)
+            : ids.secondPayment(of: id) == payment.id
         return isOwn ? invoice : nil
+    }
+
+    /// Whether the invoice needs a second payment, as its first is an adopted hold that has ended.
+    func isEndedHold(_ payment: Payment, of invoice: Invoice) -> Bool {
+        guard payment.statusName == .canceled, payment.isAdopted, payment.amountCaptured == 0,
+            invoice.status == .open, invoice.payment == payment.id,
+            shard.host.clusterVersion.supports(.adoptionFacts)
+        else { return false }
+        let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
+        return ids.payment(of: invoice.id) == payment.id
     }
 
     /// The input for a payment that has lost or regained money which its invoice has taken, also
@@ -125,6 +139,11 @@ struct InvoicePayment {
             let cards = ProcessorCards(shard)
             progress.fault?.hasKey = cards.keyChange(for: payment) != nil
             if fault.lacksCard, await cards.hasProvenKey(for: payment) { progress.fault = nil }
+        }
+        if isEndedHold(payment, of: invoice) {
+            progress.state = .failed(isFinal: false, needsAuthentication: false)
+            progress.fault = CollectionProgress.Fault(
+                .failed(.processingError), RefusalRow(.gateway, .afterFault))
         }
         // A payment whose money a restore has adopted elsewhere ends as a duplicate.
         if payment.statusName == .canceled, invoice.takesMoney,

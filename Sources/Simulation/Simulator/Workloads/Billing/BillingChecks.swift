@@ -82,19 +82,6 @@ struct BillingChecks {
         return invoice.receipts.contains { $0.payment == invoice.payment && $0.amount == 0 }
     }
 
-    /// Whether its one payment is a hold that a restore has adopted, and that ended before the copy
-    /// had the invoice. The merchant then has to void it, and to create another.
-    func hasLostHold(_ invoice: Invoice) -> Bool {
-        guard !office.isUndisturbed, invoice.paidAt == nil, let own = payment(of: invoice)
-        else { return false }
-        return own.isAdopted && own.statusName == .canceled && own.amountCaptured == 0
-    }
-
-    /// Whether the gateway has held it for that reason, and the merchant has voided it.
-    func isReplaced(_ invoice: Invoice) -> Bool {
-        hasLostHold(invoice) && office.released.contains(invoice.id) && invoice.voidedAt != nil
-    }
-
     /// - Parameter settled: the books before the last cancellations, which end all collection.
     func violations(settled: BillingBooks?) -> [String] {
         let twice = charges.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
@@ -122,12 +109,14 @@ struct BillingChecks {
         let interrupted = payments.values.filter {
             $0.statusName == .succeeded && $0.attempts.count > 1
         }
+        let replaced = adopted.filter { $0.statusName == .canceled }.map { _ in "lost_hold_ended" }
         let missed = books.invoices.filter(office.witness.wasMissed)
         let behind = Dictionary(grouping: missed, by: \.subscription).filter { $0.value.count > 1 }
         return behind.map { _ in "canceled_behind" }
             + books.invoices.compactMap { $0.billedPeriod == nil ? nil : "period" }
             + adopted.map { _ in "charge_adopted" } + failed.map { _ in "canceled_for_debt" }
             + interrupted.map { _ in "attempt_repeated" }
+            + replaced
     }
 
     /// Each period that began before the subscription's end has one invoice, which was finalized
@@ -176,7 +165,16 @@ struct BillingChecks {
             !office.released.contains(last.id), !office.witness.stopped.contains(last.id),
             !hasStops, let first = other.attempts.first
         else { return true }
-        return first.created <= own.created
+        // The first attempt was that of a payment which has been replaced.
+        return first.created <= own.created || isReplaced(last)
+    }
+
+    /// Whether its first payment was a lost hold that has ended.
+    private func isReplaced(_ invoice: Invoice) -> Bool {
+        payments.values.contains {
+            $0.terms.details.invoice == invoice.id && $0.id != invoice.payment && $0.isAdopted
+                && $0.statusName == .canceled
+        }
     }
 
     /// An invoice is paid if, and only if, it was charged.
@@ -218,7 +216,7 @@ struct BillingChecks {
         let ends = payment(of: invoice)?.attempts.map { $0.failure?.reason.declineCode ?? "-" }
         let isOwed = subscription.status.ended == nil || office.witness.wasMissed(invoice)
         let isOld = period.start.advanced(byMilliseconds: Self.recentMilliseconds) < now
-        let isLate = invoice.paidAt == nil && isOld && isOwed && !isReplaced(invoice)
+        let isLate = invoice.paidAt == nil && isOld && isOwed
         guard invoice.attemptCount > 1 || isLate, !wasDeclined(invoice.customer) else { return nil }
         return isLate
             ? "P3 \(invoice.id) is \(invoice.status), \(invoice.collection): \(ends ?? [])"

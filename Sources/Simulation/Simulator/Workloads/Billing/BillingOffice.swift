@@ -137,7 +137,7 @@ final class BillingOffice {
             let books = try readAll()
             let held = books.invoices.filter { $0.collection == .held }
             let checks = BillingChecks(books, money, self)
-            for invoice in held { release(invoice, checks) }
+            for invoice in held { release(invoice, isCharged: checks.isCharged(invoice)) }
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
             if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
@@ -165,12 +165,10 @@ final class BillingOffice {
         }
     }
 
-    private func release(_ invoice: Invoice, _ checks: BillingChecks) {
-        let isCharged = checks.isCharged(invoice)
-        let canPay = !debtors.contains(invoice.customer) && !checks.hasLostHold(invoice)
+    private func release(_ invoice: Invoice, isCharged: Bool) {
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
-        let action = isCharged || canPay ? "pay" : "void"
+        let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
     }

@@ -132,8 +132,7 @@ struct MoveChecks {
             guard let ending = invoice["ending_balance"].integer else { continue }
             expected += ending - (invoice["starting_balance"].integer ?? 0)
         }
-        for invoice in books.invoices
-        where invoice.customer.stem == stem && !checks.isReplaced(invoice) {
+        for invoice in books.invoices where invoice.customer.stem == stem {
             expected += invoice.finalization.map { $0.endingBalance - $0.startingBalance } ?? 0
             if checks.isOwedAgain(invoice) { expected += invoice.amountDue }
         }
@@ -145,9 +144,7 @@ struct MoveChecks {
 
     private var chargeFaults: [String] {
         let charged = checks.charges.values.joined().reduce(0) { $0 + $1.captured }
-        let due = books.invoices.filter {
-            !checks.isOwedAgain($0) && !checks.isReplaced($0) && !isGivenUp($0)
-        }.compactMap {
+        let due = books.invoices.filter { !checks.isOwedAgain($0) && !isGivenUp($0) }.compactMap {
             $0.finalization?.amountDue
         }.reduce(0, +)
         let unpaid = books.invoices.filter { $0.status == .open }
