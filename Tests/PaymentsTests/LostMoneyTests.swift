@@ -670,6 +670,16 @@ private struct Copy {
         #expect(throws: LineFault.self) { try copy.take(copy.line(.capture, 201, 40)) }
     }
 
+    @Test("a payment stays succeeded when a lost capture replaces its last one")
+    func replacedLastCapture() throws {
+        var copy = Copy(.manual, offer: HoldOptions(allowsMulticapture: true))
+        try copy.order(.capture(amount: 400))
+        try copy.take(copy.line(.capture, 800, 20))
+        #expect(copy.payment.statusName == .succeeded && !copy.payment.hasUnfinishedWork)
+        try copy.take(copy.line(.capture, 100, 30))
+        #expect(copy.payment.amountReceived == 900)
+    }
+
     @Test("a hold whose approval is lost has its options") func optionsOfLostApproval() throws {
         var copy = Copy(
             .manual, answer: .unanswered(.authorization(attempt: 0), .connectionLost),

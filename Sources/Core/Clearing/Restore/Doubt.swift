@@ -205,7 +205,7 @@ public struct WindowOfDoubt: Hashable, Sendable {
             doubt.closer == .records, !doubt.hasAllAttempts, let closedAt = doubt.closedAt,
             let capture = payment.captureEffect, capture.trace.transmittedAt < doubt.end
         else { return false }
-        return effect.trace.transmittedAt >= doubt.firstEnd && effect.trace.transmittedAt < closedAt
+        return doubt.firstEnd <= effect.trace.transmittedAt && effect.trace.transmittedAt < closedAt
     }
 
     private func doubt(about effect: Effect, of payment: Payment) -> Doubt? {

@@ -255,7 +255,18 @@ extension PaymentClearing {
         for event in adoption.events where (try? trial.evolve(event)) == nil {
             throw ClearingError("it exceeds its hold")
         }
-        for event in adoption.events { add(event) }
+        // It ends the hold like the capture that it replaces, or the payment would succeed twice.
+        let endsHold =
+            original.statusName == .succeeded && context.clusterVersion.supports(.adoptionFacts)
+        for var event in adoption.events {
+            if endsHold, case .captured(let made) = event {
+                event = .captured(
+                    CaptureMade(
+                        attempt: made.attempt, amount: made.amount, fee: made.fee, isFinal: true,
+                        at: made.at, advice: made.advice, release: made.release))
+            }
+            add(event)
+        }
         guard line.kind != .refund else { return }
         // The original has released the rest of the hold, or that expires.
         for effect in payment.effects where effect.isOpen && effect.isRelease {
