@@ -1,4 +1,5 @@
 import Chaos
+import Clearing
 import Payments
 import Primitives
 import Processors
