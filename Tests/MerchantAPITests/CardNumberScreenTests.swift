@@ -60,6 +60,9 @@ struct CardNumberScreenTests {
         // The request has waited for the version in vain.
         world.loop.advance(by: .seconds(3))
         #expect(await world.post("/v1/customers", form).status == 503)
+        let imported = "amount=500&currency=usd&payment_method=card_1NabcDEF"
+        #expect(await world.post("/v1/payment_intents", imported).status == 503)
+        #expect(world.gateway.requests.isEmpty)
     }
 
     @Test("without an answer about exemptions, the caller is told to retry")

@@ -194,6 +194,13 @@ extension ClusterNode {
         onLoop { max($0.ownTopology.version, $0.provenVersion) }
     }
 
+    /// Asks the meta group whether `version` is the cluster's. After a power loss, the own replica
+    /// may have the last rise only in its log.
+    package func confirmsVersion() async -> Bool {
+        guard let keeper, await keeper.host.readBarrier() else { return false }
+        return await keeper.current().version <= version
+    }
+
     /// Whether `version` is about to rise: the node has just joined, or has heard of a newer one.
     /// Loop only.
     public nonisolated var isVersionBehind: Bool {

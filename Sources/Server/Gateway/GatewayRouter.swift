@@ -19,6 +19,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
 
     public nonisolated var clusterVersion: ClusterVersion { node.version }
     public nonisolated var isVersionBehind: Bool { node.isVersionBehind }
+    public func confirmsVersion() async -> Bool { await node.confirmsVersion() }
     public nonisolated var agreedTime: Timestamp? {
         if case .agreed(let time) = node.time { time } else { nil }
     }

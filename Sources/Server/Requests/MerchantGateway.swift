@@ -18,6 +18,8 @@ public protocol MerchantGateway: Sendable {
     var atlas: (any AddressAtlas)? { get }
     /// Whether a feature flag is on for a merchant. Loop only.
     var isOn: @Sendable (FeatureFlag, MerchantID) -> Bool { get }
+    /// Whether a quorum confirms that `clusterVersion` is not outdated.
+    func confirmsVersion() async -> Bool
     func perform(_ request: MerchantRequest) async -> CommandReply
     /// Counts a request to pay that has failed before `perform`.
     func noteUnservedPayment(of merchant: MerchantID, isLive: Bool) async
@@ -35,6 +37,8 @@ extension MerchantGateway {
     public var workGuard: WorkGuard? { nil }
     public var atlas: (any AddressAtlas)? { nil }
     public var isOn: @Sendable (FeatureFlag, MerchantID) -> Bool { { _, _ in true } }
+
+    public func confirmsVersion() async -> Bool { !isVersionBehind }
 
     public func noteUnservedPayment(of merchant: MerchantID, isLive: Bool) async {}
 

@@ -40,6 +40,7 @@ extension MerchantService {
         let (caller, route) = (subject.caller, match.route)
         let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
         let owner = MerchantMode(merchant: caller.merchant, isLive: caller.isLive)
+        if !ids.foreign.isEmpty { _ = try await mayHaveImports() }
         let locates = route.method != "GET" && gateway.clusterVersion.supports(.adoptionFacts)
         let claim = locates ? try await passedClaim(subject, exchange) : nil
         let now = gateway.agreedTime ?? loop.wallTime
@@ -80,6 +81,14 @@ extension MerchantService {
             var page = given
             return try await answer(query: handler, match, &page, subject, exchange)
         }
+    }
+
+    /// A node that has just started may take the cluster for older than it is. It fails then, as
+    /// it would refuse an imported id for good.
+    private func mayHaveImports() async throws(APIError) -> Bool {
+        if gateway.clusterVersion.supports(.moving) { return true }
+        guard await gateway.confirmsVersion() else { throw .beingUpdated }
+        return gateway.clusterVersion.supports(.moving)
     }
 
     /// It has the key's usual row, and a fingerprint that no command has. Stripe compares the
@@ -160,7 +169,7 @@ extension MerchantService {
         of ids: [MarkedID], for owner: MerchantMode, by deadline: MonotonicInstant
     ) async throws(APIError) -> ImportedNames {
         var (names, missing) = (ImportedNames(of: owner), Set<IdentifierStem>())
-        guard gateway.clusterVersion.supports(.moving) else { return names }
+        guard try await mayHaveImports() else { return names }
         for id in ids {
             names[id.stem] = knownNames[owner, id.stem]
             if names[id] == nil { missing.insert(id.stem) }
