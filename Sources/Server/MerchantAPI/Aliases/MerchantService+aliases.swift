@@ -169,7 +169,7 @@ extension MerchantService {
         of ids: [MarkedID], for owner: MerchantMode, by deadline: MonotonicInstant
     ) async throws(APIError) -> ImportedNames {
         var (names, missing) = (ImportedNames(of: owner), Set<IdentifierStem>())
-        guard try await mayHaveImports() else { return names }
+        guard !ids.isEmpty, try await mayHaveImports() else { return names }
         for id in ids {
             names[id.stem] = knownNames[owner, id.stem]
             if names[id] == nil { missing.insert(id.stem) }
