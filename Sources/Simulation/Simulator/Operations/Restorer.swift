@@ -45,6 +45,11 @@ final class Restorer {
     /// The same of the restore under way.
     private var lostSince: Duration?
     private var isOriginalBack = false
+    /// The last time at which a split was under way.
+    private var splitAt: Duration?
+    /// The last restore that may have repeated a split. No log has that, so only a backup of its
+    /// copy can be restored.
+    private var countWithoutBackup: Int?
 
     /// The time for which an original returns.
     private static let revival = Duration.seconds(6)
@@ -67,7 +72,11 @@ final class Restorer {
     /// Infers from the faults, and not from the cluster's word, what the archive must have.
     func watchArchive() {
         var (calmFrom, startCount) = (world.elapsed + Operations.archiving, gateway.nodeStartCount)
+        var shardCount = gateway.slots.count
         func look() {
+            if !gateway.slots.splits.isEmpty || gateway.slots.count > shardCount {
+                (splitAt, shardCount) = (world.elapsed, gateway.slots.count)
+            }
             let isTroubled =
                 isRestoring || run.injector.troublesCluster || run.archive.isDown
                 || run.archive.isFaulty || startCount != gateway.nodeStartCount
@@ -85,7 +94,14 @@ final class Restorer {
 
     func restore(_ order: RestoreOrder) throws {
         if run.operations.orders.lastBackup == nil { try run.operations.backUp() }
-        while !isAtRest { try world.run(for: .milliseconds(100)) }
+        while !isAtRest || countWithoutBackup != nil {
+            guard isAtRest, let number = countWithoutBackup else {
+                try world.run(for: .milliseconds(100))
+                continue
+            }
+            try run.operations.backUp()
+            if countWithoutBackup == number { countWithoutBackup = nil }
+        }
         let since = min(archivedUntil, order.lostSince ?? archivedUntil)
         (lostSince, run.archive.isDown) = (since, true)
         try order.whileArchiveIsDown()
@@ -103,6 +119,7 @@ final class Restorer {
         }
         cases.append(order.point == .latest ? "restored_latest" : "restored_earlier")
         if count == 2 { cases.append("second_restore") }
+        if let splitAt, splitAt >= since || order.point != .latest { countWithoutBackup = count }
         lostSpans.append(since...world.elapsed)
         (lostSince, archivedUntil) = (nil, world.elapsed)
         run.operations.orders.isPaused = false
