@@ -21,6 +21,8 @@ final class BillingOffice {
     /// Names further work that a rest waits for.
     var obstacle: (BillingBooks) -> String? = { _ in nil }
     private(set) var released: Set<InvoiceID> = []
+    /// The merchant's own attempts to pay held invoices, by their customers.
+    private(set) var requestCounts: [String: Int] = [:]
     private(set) var counts: [String: Int] = [:]
     /// The restores whose windows of doubt have closed.
     var settledCount = 0
@@ -169,6 +171,7 @@ final class BillingOffice {
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
         let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
+        if action == "pay", !isCharged { requestCounts["\(invoice.customer)", default: 0] += 1 }
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
     }

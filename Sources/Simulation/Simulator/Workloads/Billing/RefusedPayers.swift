@@ -250,7 +250,8 @@ final class RefusedPayers {
             $0.amount == payer.amount && $0.maskedNumber == stop.maskedNumber && stop.id < $0.id
                 && $0.id <= end
         }
-        guard count > 0 else { return }
+        // A stop holds back no request of the merchant.
+        guard count > office.requestCounts[payer.customer, default: 0] else { return }
         violations.append(
             "P9 \(payer.subscription) was tried \(count) times after code \(stop.responseCode)")
     }
