@@ -85,7 +85,9 @@ struct MessageWait {
         return notices
             + books.compared.compactMap { one in
                 let isWorking = one.isSending || one.payment.nextEffect != nil
-                var fault = isWorking || one.isRestored ? nil : holds.fault(of: one)
+                // Only its notice tells of a passed challenge. Its deadline closes that hold.
+                let isUntold = one.losesNotices && one.payment.accepted != nil
+                var fault = isWorking || one.isRestored || isUntold ? nil : holds.fault(of: one)
                 if !needsRecords(one) {
                     fault =
                         isWorking
