@@ -163,9 +163,11 @@ struct StripeBook: Sendable {
         guard turn.omitsOptionalMembers else { return value }
         if case .array(let all) = value { return .array(all.map(shown)) }
         guard case .object(let members) = value else { return value }
-        return .object(
-            members.filter { $0.value != .null && !Self.optionalMembers.contains($0.name) }
-                .map { .init($0.name, shown($0.value)) })
+        // A card that falls under India's rules has a known country.
+        let kept = members.filter {
+            $0.value == "IN" || $0.value != .null && !Self.optionalMembers.contains($0.name)
+        }
+        return .object(kept.map { .init($0.name, shown($0.value)) })
     }
 
     private static let optionalMembers: Set = [
