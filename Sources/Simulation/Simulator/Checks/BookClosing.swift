@@ -43,6 +43,7 @@ struct BookClosing {
             let open =
                 try run.attend(books) + staff.endPayoutBreaks(in: books)
                 + staff.failOrdersWithoutKeys(in: books)
+                + staff.returnSurplusesWithoutKeys(in: books)
             let found = round == 0 ? [] : try MoneyChecks(books, run).violations()
             if round > 0 && open.isEmpty && found.isEmpty || round == Self.roundCountMax {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)

@@ -3,6 +3,7 @@ import Connectors
 import Node
 import Payments
 import Primitives
+import ProcessorHost
 import Processors
 import Treasury
 
@@ -10,8 +11,10 @@ import Treasury
 final class RoutineOperator {
     private unowned let run: SimulationRun
     private(set) var counts: [String: Int] = [:]
+    /// By the test clock.
+    private let start: Timestamp
 
-    init(_ run: SimulationRun) { self.run = run }
+    init(_ run: SimulationRun) { (self.run, start) = (run, run.calendar.now) }
 
     /// Sends offline payments again whose attempt never made a hold. The close of a hold has to be
     /// proven without an operator, unless notices were lost. Returns whether there was one.
@@ -70,6 +73,35 @@ final class RoutineOperator {
             counts["order_outlived_key", default: 0] += 1
             return id
         }
+    }
+
+    /// Returns a surplus anew if Adyen lacks its refund, whose key has expired. The days of the
+    /// closing excuse only a copy, whose messages it does not await. Returns the ended breaks.
+    func returnSurplusesWithoutKeys(in books: Books) throws -> [String] {
+        guard let life = WorldProcessor.connector(of: .adyen)?.abilities.keyLifetime else {
+            return []
+        }
+        var ended: [String] = []
+        for one in books.compared {
+            let (id, now) = (one.payment.id, one.isRestored ? run.calendar.now : start)
+            for surplus in one.payment.surpluses where surplus.state == .sending {
+                let name = "\(id):\(surplus.unconfirmedPart)"
+                guard let sent = surplus.refunds.last?.transmittedAt,
+                    sent.advanced(byMilliseconds: life.wholeMilliseconds) <= now,
+                    let credit = one.theirs.first(where: { $0.id == surplus.credit.id }),
+                    credit.kind == .adyen, credit.refunded == 0,
+                    one.breaks.contains(where: { $0.id == name })
+                else { continue }
+                _ = try run.desk.operate {
+                    _ = try await MoneyOperations($0).decideSurplus(
+                        surplus.number, of: id, isRepaid: false, note: "they have none")
+                    return []
+                }
+                counts["surplus_outlived_key", default: 0] += 1
+                ended.append(name)
+            }
+        }
+        return ended
     }
 
     private func resend(_ id: String, as name: String) throws -> Bool {
