@@ -9,4 +9,4 @@ load:
   duration: 5s
   webhooks: false
   workloads: [{kind: retries, story: adopted_between_readers}]
-cases: [refund_adopted, split]
+cases: [charge_adopted, split]
