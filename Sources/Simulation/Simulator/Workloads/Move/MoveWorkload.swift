@@ -362,13 +362,15 @@ final class MoveWorkload: Workload, @unchecked Sendable {
     /// After the payer's first renewal, which reads its balance at Stripe a last time.
     private func loseCredit() throws {
         try pass(days: 32)
-        try run.operations.backUp()
         var order = RestoreOrder()
-        order.whileArchiveIsDown = { [self] in
-            shop.creditSteady()
-            try rest()
-            try readAudit()
-        }
+        order.point = .backup(id: try run.operations.backUp())
+        order.lostSince = world.elapsed
+        // Each write at Stripe waits for the archive, so that has to lose objects.
+        let objects = run.archive.objects
+        order.whileNodesAreDown = { [self] in run.archive.objects = objects }
+        shop.creditSteady()
+        try rest()
+        try readAudit()
         try run.operations.restore(order)
         office.count("credit_lost_by_restore")
     }
