@@ -1,4 +1,4 @@
-about: A subscriber is deleted 90 periods behind. A split and a restore meet its late drafts.
+about: A subscriber is deleted 370 periods behind. A split and a restore meet its late drafts.
 expect: Each period gets one draft, and none is charged.
 
 cluster:
@@ -8,14 +8,14 @@ cluster:
 
 load:
   rate: 0/s
-  duration: 20s
+  duration: 40s
   webhooks: false
   workloads:
-    - {kind: billing, late_drafts: 90}
+    - {kind: billing, late_drafts: 370}
 
 steps:
   # Makes the drafts outlast both operations.
-  - {fault: disk-slow, target: every node, by: 100ms, at: 500ms, for: 18s}
+  - {fault: disk-slow, target: every node, by: 30ms, at: 500ms, for: 38s}
 
 hypothesis: []
 cases: [late_drafts_split, late_drafts_restored]
