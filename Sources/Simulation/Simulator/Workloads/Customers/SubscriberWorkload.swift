@@ -38,7 +38,9 @@ final class SubscriberWorkload: Workload {
         let wrong = own.invoices.filter {
             $0.reason == .cycle && $0.total != ChaosSubscribers.amount
         }
-        return BillingChecks(own, books, office).violations(settled: settled)
+        let checks = BillingChecks(own, books, office)
+        for name in checks.cases where name == "lost_hold_ended" { office.count(name) }
+        return checks.violations(settled: settled)
             + wrong.map { "P2 \($0.id) bills \($0.total)" }
             + (count == total ? [] : ["P1 \(count) of \(total) subscriptions exist"])
     }
