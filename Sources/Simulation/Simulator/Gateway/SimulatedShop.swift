@@ -170,7 +170,7 @@ final class SimulatedShop {
 
     /// An operator's command, by way of any node, again until it is certain.
     private func change(_ command: AccountCommand, _ completed: @escaping (Account?) -> Void) {
-        let node = gateway.nodes[Int.random(in: gateway.nodes.indices, using: &random)]
+        let node = pickNode()
         let answer = ShopAnswer()
         if let running = node.running, let loop = node.process.incarnation?.loop {
             let merchant = gateway.merchant
@@ -195,6 +195,13 @@ final class SimulatedShop {
 
     // MARK: Requests
 
+    /// Also picks nodes in trouble, but none that the balancer has dropped: it may never run again.
+    private func pickNode(wanted: Int? = nil) -> SimulatedNode {
+        let place = wanted ?? Int.random(in: gateway.nodes.indices, using: &random)
+        let isDropped = gateway.balancedNodes?.contains(place) == false
+        return gateway.nodes[isDropped ? gateway.pickNode(&random) : place]
+    }
+
     /// Sends a request, and again until it has a definite answer.
     private func call(
         _ method: String, _ path: String, _ parameters: String, key: String? = nil,
@@ -210,8 +217,7 @@ final class SimulatedShop {
     private func send(
         _ request: ShopRequest, _ completed: @escaping (Int, JSONText) -> Void
     ) {
-        let place = request.node ?? Int.random(in: gateway.nodes.indices, using: &random)
-        let node = gateway.nodes[place]
+        let node = pickNode(wanted: request.node)
         let answer = ShopAnswer()
         if let service = node.running?.service, let loop = node.process.incarnation?.loop {
             let sent = request.sent(secretKey: gateway.secretKey, at: loop.now)
