@@ -41,7 +41,8 @@ struct BookClosing {
             let (books, stuck) = try messages.rest()
             guard stuck.isEmpty else { return (books, stuck, staff.counts) }
             let open =
-                try run.attend(books) + staff.endPayoutBreaks(in: books)
+                try staff.repayOldSurpluses(in: books) + run.attend(books)
+                + staff.endPayoutBreaks(in: books)
                 + staff.failOrdersWithoutKeys(in: books)
                 + staff.returnSurplusesWithoutKeys(in: books)
             let found = round == 0 ? [] : try MoneyChecks(books, run).violations()

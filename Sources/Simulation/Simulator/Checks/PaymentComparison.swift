@@ -87,10 +87,15 @@ struct PaymentComparison {
             }
     }
 
-    /// The money that the batches have moved for the gateway, less that which breaks name.
+    /// The money that the batches have moved for the gateway, less that which breaks name, or an
+    /// operator has repaid.
     private var explained: Int64 {
         let named = returnedFirst.isEmpty ? breaks : breaks.filter { $0.kind != .state }
-        return theirs.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.batched } - named.difference
+        let own = theirs.filter { !$0.isPaidToMerchant }
+        let repaid = payment.surpluses.filter { surplus in
+            surplus.state == .repaid && own.contains { $0.id == surplus.credit.id }
+        }.reduce(Int64(0)) { $0 + $1.amount.minorUnits }
+        return own.reduce(0) { $0 + $1.batched } - named.difference - repaid
     }
 
     /// Whether a copy has adopted money that went back whole. Like a surplus, it has no fee.

@@ -104,6 +104,31 @@ final class RoutineOperator {
         return ended
     }
 
+    /// Pays a surplus from the bank if its refund was refused after the 90 days of Pix.
+    /// Returns the breaks that it has ended.
+    func repayOldSurpluses(in books: Books) throws -> [String] {
+        var ended: [String] = []
+        for one in books.compared {
+            let id = one.payment.id
+            let end = one.payment.created.advanced(byMilliseconds: 90 * CivilDay.milliseconds)
+            for surplus in one.payment.surpluses
+            where surplus.state == .refused(code: "devolucao_invalida") && end <= run.calendar.now
+                && one.theirs.contains(where: {
+                    $0.id == surplus.credit.id && $0.batched == $0.captured
+                })
+            {
+                _ = try run.desk.operate {
+                    _ = try await MoneyOperations($0).decideSurplus(
+                        surplus.number, of: id, isRepaid: true, note: "too old for Pix")
+                    return []
+                }
+                counts["surplus_repaid_by_hand", default: 0] += 1
+                ended.append(ClearingBreak.id(of: surplus, in: id))
+            }
+        }
+        return ended
+    }
+
     private func resend(_ id: String, as name: String) throws -> Bool {
         let answers = try run.desk.operate {
             [.resent(try await MoneyOperations($0).resend(id, note: "they have none"))]
