@@ -48,6 +48,11 @@ struct BillingChecks {
         for one in money.journaled where one.count(.expiry) + one.count(.captureFailed) > 0 {
             lapsed.insert(one.attempt)
         }
+        // A copy may hear of a hold before it hears that its original has closed it.
+        for one in money.journaled
+        where office.run.operations.restoreCount > 0 && one.count(.cancel) > 0 {
+            lapsed.insert(one.attempt)
+        }
         for charge in money.journaled where charge.captured > 0 {
             let reference = charge.attempt ?? ""
             let first = office.witness.invoicesByAttempt[reference]
