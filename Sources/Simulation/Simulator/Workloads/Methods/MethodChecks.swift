@@ -72,6 +72,7 @@ struct MethodChecks {
             if let surplus = surpluses.first(where: { $0.credit.id == credit.id }) {
                 let amount = surplus.amount.minorUnits
                 here = surplus.state == .reclaimed ? [amount, 0, amount] : [amount, amount, 0]
+                if surplus.state == .repaid { here = [amount, 0, 0] }
             }
             if here != there { return "paid, refunded and reclaimed \(here) here, \(there) there" }
         }
