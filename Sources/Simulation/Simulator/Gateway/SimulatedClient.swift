@@ -60,6 +60,8 @@ package final class SimulatedClient {
     var haste = 1
     /// After so many tries of a request the client abandons its payment.
     var triesMax = Int.max
+    /// The ids of payments whose outcome it does not wait for.
+    var unpolled: [String] = []
 
     private(set) var records: [PaymentRecord] = []
     private var remaining: Int
@@ -170,7 +172,7 @@ package final class SimulatedClient {
             request(
                 .refund(amount: amount), "refund\(refundCount)",
                 "payment_intent=\(record.id ?? "")&amount=\(amount)")
-        case "processing":
+        case "processing" where !unpolled.contains(record.id ?? ""):
             look("retrieve")
         case "requires_confirmation", "requires_payment_method":
             confirm(record)

@@ -84,7 +84,7 @@ final class ContentionWorkload: Workload {
         stopBystanders()
         while !group.isDone {
             let before = group.paymentCount
-            try run.desk.wait("the clients", why: { "\(group.clients.compactMap(\.openWork))" }) {
+            try ClientWait(run: run) { [group] in group.clients }.wait("the clients") {
                 group.isDone || group.paymentCount > before
             }
         }

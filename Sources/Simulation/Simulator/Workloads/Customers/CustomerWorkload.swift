@@ -16,8 +16,8 @@ final class CustomerWorkload: Workload {
     func willRestore() { customers.beginNewHistories() }
 
     func finish() throws {
-        func why() -> String { "\(customers.clients.compactMap(\.openWork).prefix(3))" }
-        try run.desk.wait("the customers' requests", why: why) { customers.isDone }
+        try ClientWait(run: run) { [customers] in customers.clients }
+            .wait("the customers' requests") { customers.isDone }
     }
 
     func violations(in books: Books) throws -> [String] {

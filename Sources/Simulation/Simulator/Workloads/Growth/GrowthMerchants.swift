@@ -129,7 +129,8 @@ final class GrowthMerchants {
     func finish() throws {
         stop()
         visitAll()
-        try run.desk.wait("the merchants' requests") { isDone }
+        try ClientWait(run: run) { [merchants] in merchants.flatMap(\.group.clients) }
+            .wait("the merchants' requests") { isDone }
         var openCount = 0
         for group in merchants.map(\.group) where !group.recorder.answered.isEmpty {
             // Idempotency keys last for a day.
