@@ -49,6 +49,12 @@ struct BookClosing {
             if round > 0 && open.isEmpty && found.isEmpty || round == Self.roundCountMax {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)
                 var counts = causes.map { ("break_\($0.rawValue)", 1) }
+                for payment in books.payments {
+                    for (used, next) in zip(payment.attempts, payment.attempts.dropFirst())
+                    where used.refusal == .keyUsed && next.start.isFallback {
+                        counts.append(("sent_under_next_key", 1))
+                    }
+                }
                 for entry in books.payments.flatMap(\.ledger) where entry.merchantNet > 0 {
                     if case .disputeCovered = entry.cause { counts.append(("share_lowered", 1)) }
                 }
