@@ -77,6 +77,7 @@ struct BookClosing {
             if isRefused && round % 4 == 2 || round == Self.roundCountMax - 4 {
                 try run.world.run(for: Self.retryPause)
             }
+            try awaitReleasedSales(of: books)
             if round > 0 { try passLiveDays(books) }
             try passDay(round == 0 ? 1 : dayCount(until: books, isLate: round > 1))
             outlastStoredErrors(books)
@@ -112,6 +113,23 @@ struct BookClosing {
                 && (run.gateway.calmTime >= end
                     || isAtRest
                         && accounts.allSatisfy { $0.areRead(by: read, on: run.calendar.today) })
+        }
+    }
+
+    /// An offline sale that an operator has just released would expire in the next jump of days.
+    /// Other windows of doubt, such as the bank's, may still be open.
+    private func awaitReleasedSales(of books: Books) throws {
+        let held = books.compared.filter {
+            $0.isRestored && $0.payment.isDeferred && !$0.breaks.isEmpty
+        }
+        .map(\.payment.id)
+        guard !held.isEmpty else { return }
+        for _ in 0..<10 {
+            let isWaiting = try Books.read(run).compared.contains {
+                held.contains($0.payment.id) && $0.breaks.isEmpty && $0.isSending
+            }
+            guard isWaiting else { return }
+            try run.world.run(for: .seconds(2))
         }
     }
 
