@@ -92,7 +92,10 @@ final class SimulationRun {
     /// Whether no other load can reach its merchant. Some workloads use more than their own.
     func isAlone(_ plan: WorkloadPlan) -> Bool {
         let load = scenario.load
-        let isShopBusy = load.hasWebhooks || load.deviceCount + load.subscriptionCount > 0
+        // Under a fault that never heals, `ProgressChecks` sells at the shop.
+        let isShopBusy =
+            load.hasWebhooks || load.deviceCount + load.subscriptionCount > 0
+            || scenario.steps.contains(where: \.isPermanent)
         return load.workloads == [plan] && load.paymentsInTenSeconds == 0
             && (plan.merchant > 1 || !isShopBusy)
     }
