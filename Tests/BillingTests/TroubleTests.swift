@@ -394,6 +394,19 @@ struct TroubleTests {
         #expect(world.billing.balance == 0 && world[id].collection == .none)
     }
 
+    @Test("an adopted charge forgives no debt that only the copy has put on its invoice")
+    func adoptedBesideDebt() throws {
+        _ = try world.subscribe(world.price(1000))
+        let (first, payment) = (world.last.id, try #require(world.last.payment))
+        try world.give(.recount(first, payment, amount: 0))
+        let id = try world.draft(1000)
+        try world.finalize(id)
+        #expect(world[id].amountDue == 2000)
+        try world.report(.succeeded(amount: 1000), of: id)
+        try world.give(.recount(first, payment, amount: 1000))
+        #expect(world.billing.balance == 0)
+    }
+
     @Test("a renewal whose lost hold has ended gets one second payment, which pays it")
     func endedHold() throws {
         _ = try world.subscribe(world.price(1000))

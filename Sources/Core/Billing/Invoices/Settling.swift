@@ -21,6 +21,11 @@ struct Settling {
         // Only a payment that a restore has adopted can have another amount. That was right for
         // the original's version of the invoice, so the difference is neither owed nor credited.
         invoice.amountOverpaid += max(0, amount - invoice.amountDue)
+        // But the original has not collected a debt that arose here, as of a refused capture.
+        if invoice.total <= amount, amount < invoice.amountDue {
+            CustomerBalance(work: work).carry(
+                invoice.amountDue - amount, from: invoice, as: .unappliedFromInvoice)
+        }
         work.billing.isDelinquent = false
         try Standing(work: work).recover(by: invoice)
     }

@@ -134,7 +134,7 @@ struct MoveChecks {
         }
         for invoice in books.invoices where invoice.customer.stem == stem {
             expected += invoice.finalization.map { $0.endingBalance - $0.startingBalance } ?? 0
-            if checks.isOwedAgain(invoice) { expected += invoice.amountDue }
+            expected += checks.isOwedAgain(invoice) ? invoice.amountDue : returnedDebt(of: invoice)
         }
         let there = stripe.call("GET", "customers/\(foreign)")["balance"].integer
         return billing.balance == expected && there == (billing.isAtSource ? expected : 0)
@@ -147,11 +147,20 @@ struct MoveChecks {
         let due = books.invoices.filter { !checks.isOwedAgain($0) && !isGivenUp($0) }.compactMap {
             $0.finalization?.amountDue
         }.reduce(0, +)
+        let returned = books.invoices.filter(checks.isCharged).map(returnedDebt).reduce(0, +)
         let unpaid = books.invoices.filter { $0.status == .open }
             .map { "; \($0.id) is open, and \($0.collection)" }
-        return charged == due
+        return charged + returned == due
             ? checks.strays
             : ["P2 the gateway has charged \(charged) for invoices of \(due)" + unpaid.joined()]
+    }
+
+    /// The debt that a copy has put on an invoice which its original had charged without it.
+    private func returnedDebt(of invoice: Invoice) -> Int64 {
+        guard office.run.operations.restoreCount > 0, invoice.paidAt != nil,
+            invoice.total <= invoice.amountPaid
+        else { return 0 }
+        return max(0, invoice.amountDue - invoice.amountPaid)
     }
 
     /// Whether the shop's cancellation has ended the retries of a renewal that a fault had met.
