@@ -407,6 +407,22 @@ struct TroubleTests {
         #expect(world.billing.balance == 0)
     }
 
+    @Test("a debt that another adopted charge has collected is gone", arguments: [false, true])
+    func debtOnOtherInvoice(isReversed: Bool) throws {
+        _ = try world.subscribe(world.price(1000))
+        try world.give(.recount(world.last.id, #require(world.last.payment), amount: 0))
+        var charges: [(InvoiceID, Int64)] = []
+        for amount: Int64 in [700, 1700] {
+            let id = try world.draft(700)
+            try world.finalize(id)
+            try world.report(.pending, of: id)
+            charges.append((id, amount))
+        }
+        if isReversed { charges.reverse() }
+        for (id, amount) in charges { try world.report(.succeeded(amount: amount), of: id) }
+        #expect(world.billing.balance == 0)
+    }
+
     @Test("a renewal whose lost hold has ended gets one second payment, which pays it")
     func endedHold() throws {
         _ = try world.subscribe(world.price(1000))
