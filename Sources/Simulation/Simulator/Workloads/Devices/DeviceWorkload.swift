@@ -170,6 +170,12 @@ final class DeviceWorkload: Workload {
             let hasLapsed = haveClocksJumped && own.theirs.last?.count(.expiry) ?? 0 > 0
             if hasLapsed || run.scenario.has(.acquirerRefusing) { return true }
         }
+        // A processor's clock jumps first, so a hold may lapse before the cluster sees the age.
+        if haveClocksJumped, let own, own.theirs.last?.count(.expiry) ?? 0 > 0,
+            own.payment.attempts.last?.state == .declined(Decline(reason: .generic))
+        {
+            return true
+        }
         // No issuer has judged the card, so the sale had to go on.
         if case .declined(let decline)? = own?.payment.attempts.last?.state, decline.isTransient {
             return false
