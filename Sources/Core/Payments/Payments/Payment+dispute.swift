@@ -32,7 +32,7 @@ extension Payment {
         var rest = amount - (amountReceived - amountRefunded - amountDisputed)
         var (after, events) = (self, [PaymentEvent]())
         let holding = disputes.filter { $0.status.holdsMoney && $0.covered > 0 }
-        for dispute in holding.filter(\.status.isOpen) + holding.filter({ !$0.status.isOpen })
+        for dispute in holding.filter({ $0.status.isOpen }) + holding.filter({ !$0.status.isOpen })
         where rest > 0 {
             let total = max(0, dispute.covered - rest)
             rest -= dispute.covered - total
