@@ -105,7 +105,7 @@ enum Checks {
     static func ordinalVersions(_ file: SourceFile) -> [String] {
         guard let room = file.room, room != "Primitives", file.has(".swift") else { return [] }
         let ordinal =
-            /(?:\s|\(|Version)\.(?:second|third|(?:four|fif|six|seven|eigh|nin|ten|eleven)th)/
+            /(?:\s|\(|Version)\.(?:second(?!s)|third|(?:four|fif|six|seven|eigh|nin|ten|eleven)th)/
         return file.swift.code.enumerated().compactMap { index, line in
             guard line.mentions("ersion"), line.contains(ordinal) else { return nil }
             return "\(file.path):\(index + 1): a version by its ordinal; ask for a ClusterFeature"
