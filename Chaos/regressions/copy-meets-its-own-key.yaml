@@ -1,5 +1,5 @@
 about: A copy loses the answers to new payments, and their clients confirm again.
-expect: After a proven close, the attempt goes under the next key without waiting for the window.
+expect: The attempt goes under the next key without waiting for the window.
 seed: 2
 cluster: {nodes: [eu], shards: 1, acquirers: [adyen]}
 load: {rate: 0/s, duration: 5s, webhooks: false, workloads: [contention]}

@@ -31,6 +31,19 @@ import WebWire
         #expect(try Purchase(at: first.sandbox, keyTurn: 0).hold().facts != nil)
     }
 
+    @Test("a replayed decline names the first use of its key, and a running call does not")
+    func firstUse() throws {
+        let purchase = try Purchase(keyTurn: 0)
+        func named(_ status: Int, _ body: JSONValue) -> ProcessorReference? {
+            let answer = WebAnswer(to: "payments", status: status, body: body.bytes)
+            return purchase.connector.firstUse(in: answer.message)
+        }
+        let own = purchase.request.attemptReference
+        #expect(
+            named(200, ["resultCode": "Refused", "merchantReference": .string("\(own)")]) == own)
+        #expect(named(409, ["errorCode": "704"]) == nil)
+    }
+
     @Test("under a derived key, an approval that names no reference gives no PSP reference")
     func unnamedApproval() throws {
         let purchase = try Purchase(keyTurn: 0)

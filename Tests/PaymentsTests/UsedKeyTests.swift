@@ -51,6 +51,18 @@ import Testing
         #expect(Set(([lost] + others).map { $0.idempotencyKey() }).count == 3)
     }
 
+    @Test("only an earlier attempt since the opening is the copy's own use of a key")
+    func ownUse() throws {
+        let again = confirmed().after(
+            .unanswered(Self.first, .timedOut), .effectAcknowledged(number: 0),
+            .confirm(method: Fixture.visa))
+        let (payment, sent) = (again.payment, again.payment.attempts[0].created)
+        let uses = try [confirmed(), again, confirmed(from: 99)].map(request).map(
+            \.attemptReference)
+        #expect(uses.map { $0.isEarlierAttempt(of: payment, since: sent) } == [true, false, false])
+        #expect(!uses[0].isEarlierAttempt(of: payment, since: sent.advanced(byMilliseconds: 1)))
+    }
+
     @Test("after a restore, a key whose answer is lost is tried again, and at no other link")
     func turns() throws {
         let closed = confirmed().after(

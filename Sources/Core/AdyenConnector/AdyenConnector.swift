@@ -63,6 +63,10 @@ public struct AdyenConnector: WebConnector {
 
     public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { AdyenAnswer(answer)?.reason }
 
+    public func firstUse(in answer: LinkMessage) -> ProcessorReference? {
+        AdyenAnswer(answer)?.body["merchantReference"].text.flatMap { ProcessorReference($0) }
+    }
+
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }
 
     public func summary(of answer: LinkMessage) -> AnswerSummary {

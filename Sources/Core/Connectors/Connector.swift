@@ -25,6 +25,9 @@ public protocol Connector: Sendable {
     /// by default. Only the reading says whether the call has done anything.
     func refusal(in answer: LinkMessage) -> ProcessorRefusal?
 
+    /// The attempt whose answer a processor has replayed under a used key; nil where it names none.
+    func firstUse(in answer: LinkMessage) -> ProcessorReference?
+
     /// The type of a message, for traces: "0100".
     func name(of message: LinkMessage) -> String
 
@@ -44,6 +47,8 @@ extension Connector {
     public var abilities: LinkAbilities { LinkAbilities() }
 
     public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { nil }
+
+    public func firstUse(in answer: LinkMessage) -> ProcessorReference? { nil }
 
     public func kind(of message: LinkMessage) -> PaymentKind? { nil }
 

@@ -81,20 +81,6 @@ struct ProcessorWatch {
     /// The original may have fallen back to any link, and no record has a debit that is still under
     /// way. Without a restore the key is that of a copy: an hour lets that shut this cluster out.
     private func areRecordsComplete(for attempt: Attempt, of payment: Payment) -> Bool {
-        // Without a preparation, a proven close shows that its attempt made the hold. If this copy
-        // has sent that one under the same key, no record has another use of it.
-        for close in payment.effects {
-            guard
-                case (.reversal(.authorization(let number)), .acknowledged) = (
-                    close.kind, close.state
-                ),
-                case let first = payment.attempts[number], first.trace.link == attempt.trace.link,
-                !first.isRegional, first.refusal != .keyUsed, let way = first.arrangement,
-                !way.prepares, way.keyTurn == attempt.arrangement?.keyTurn,
-                let doubt = shard.window.newest(isLive: payment.isLive), first.created >= doubt.end
-            else { continue }
-            return true
-        }
         let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
         let isRestored = shard.onLoop { $0.openedAt } != nil
         let seconds = Int64(attempt.lifetimeSeconds ?? (isRestored ? 0 : 3600))

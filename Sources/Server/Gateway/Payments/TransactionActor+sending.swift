@@ -273,7 +273,9 @@ extension TransactionActor {
         case .answered(let answer, let connection):
             written.note(
                 request, WrittenRequest(connection: connection, silentFrom: loop.now, owner: owner))
-            let read = outgoing.read(answer, sentCode: sentCode)
+            let read = outgoing.read(
+                answer, sentCode: sentCode,
+                opening: shard.window.newest(isLive: outgoing.payment.isLive)?.end)
             // If its first use has moved no money, it is retried under the next key.
             if read.isKeyUsed {
                 interruption = Interruption(outgoing.payment.attempts[request.attempt])

@@ -1,5 +1,8 @@
+import Links
 import Payments
 import Primitives
+import ProcessorHost
+import Processors
 
 /// Waits for card clients, which poll each payment until it is decided.
 ///
@@ -22,8 +25,20 @@ struct ClientWait {
 
     private func leavePaymentsInDoubt() throws {
         guard run.operations.restoreCount > 0, try !run.operations.doubts().isEmpty else { return }
-        let payments = try GatewaySnapshot.read(run.gateway).payments
-        let ids = payments.filter(\.awaitsFirstUse).map { "\($0.id)" }
+        let ids = try Books.read(run).compared
+            .filter { $0.payment.awaitsFirstUse && !isOwnReplay($0) }.map { "\($0.payment.id)" }
         for client in clients() { client.unpolled = ids }
+    }
+
+    /// Whether Adyen has named the copy's own attempt.
+    private func isOwnReplay(_ one: PaymentComparison) -> Bool {
+        guard !one.precedesOpening, let last = one.payment.attempts.last,
+            let processor = one.processors.first(where: { $0.link.name == last.trace.link }),
+            processor.kind == .adyen
+        else { return false }
+        return one.payment.attempts.contains {
+            $0.trace.link == last.trace.link && $0.arrangement?.keyTurn == last.arrangement?.keyTurn
+                && !one.theirs(of: $0).isEmpty
+        }
     }
 }
