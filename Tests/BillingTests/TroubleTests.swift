@@ -396,6 +396,7 @@ struct TroubleTests {
 
     @Test("an adopted charge forgives no debt that only the copy has put on its invoice")
     func adoptedBesideDebt() throws {
+        world.restored = world.now
         _ = try world.subscribe(world.price(1000))
         let (first, payment) = (world.last.id, try #require(world.last.payment))
         try world.give(.recount(first, payment, amount: 0))
@@ -409,6 +410,7 @@ struct TroubleTests {
 
     @Test("a debt that another adopted charge has collected is gone", arguments: [false, true])
     func debtOnOtherInvoice(isReversed: Bool) throws {
+        world.restored = world.now
         _ = try world.subscribe(world.price(1000))
         try world.give(.recount(world.last.id, #require(world.last.payment), amount: 0))
         var charges: [(InvoiceID, Int64)] = []
@@ -421,6 +423,21 @@ struct TroubleTests {
         if isReversed { charges.reverse() }
         for (id, amount) in charges { try world.report(.succeeded(amount: amount), of: id) }
         #expect(world.billing.balance == 0)
+    }
+
+    @Test("a debt from before the restore is not owed again", arguments: [false, true])
+    func archivedDebt(wasRestoredBefore: Bool) throws {
+        if wasRestoredBefore { world.restored = world.now }
+        _ = try world.subscribe(world.price(1000))
+        try world.give(.recount(world.last.id, #require(world.last.payment), amount: 0))
+        var reader = ByteReader(world.billing.encoded)
+        #expect(try CustomerBilling(from: &reader) == world.billing)
+        try world.advance(days: 1)
+        world.restored = world.now
+        let id = try world.draft(700)
+        try world.finalize(id)
+        try world.report(.succeeded(amount: 700), of: id)
+        #expect(world[id].amountDue == 1700 && world.billing.balance == 0)
     }
 
     @Test("a renewal whose lost hold has ended gets one second payment, which pays it")

@@ -17,6 +17,7 @@ final class World {
     var issuer = Issuer.approves
     /// The merchant's last reopening.
     var reopened: Timestamp?
+    var restored: Timestamp?
     var clusterVersion = ClusterVersion.newest
     /// The returns that no invoice was told of.
     var returned: [PaymentID: Int64] = [:]
@@ -63,7 +64,7 @@ final class World {
         var context = BillingContext(
             owner: owner, now: now, seed: key ?? stem().encoded, entropy: stem().encoded,
             digest: Self.digest)
-        context.reopened = reopened
+        (context.reopened, context.restored) = (reopened, restored)
         context.clusterVersion = clusterVersion
         context.returned = returned
         roundCount = 0

@@ -105,6 +105,8 @@ public struct BillingContext: Sendable {
     public let digest: @Sendable ([UInt8]) -> [UInt8]
     /// The merchant's last reopening, by the clock of the mode.
     public var reopened: Timestamp?
+    /// The opening of a restored cluster.
+    public var restored: Timestamp?
     public var clusterVersion = ClusterVersion.newest
     /// The rows that were loaded, also deleted ones; nil for one that does not exist.
     public var rows: [BillingNeed: MerchantRecord?] = [:]

@@ -1,4 +1,5 @@
 package import Billing
+import Clearing
 import Cluster
 import Environment
 package import Gateway
@@ -87,6 +88,7 @@ package struct BillingDesk: Sendable {
             entropy: entropy, digest: { sha256Digest(of: $0) })
         let reopening = await shard.replica.account(owner.merchant)?.reopened
         context.reopened = reopening?.time(isLive: owner.isLive)
+        context.restored = shard.window.newest(isLive: owner.isLive)?.firstEnd
         context.clusterVersion = shard.host.clusterVersion
         var rows: [MerchantRecord] = []
         while true {

@@ -97,7 +97,7 @@ extension CustomerBilling {
         (next.balance, next.lastCreated) = (own.balance, own.lastCreated)
         (next.subscriptions, next.invoices) = (own.subscriptions, own.invoices)
         (next.pendingItems, next.hasPaid) = (own.pendingItems, hasPaid || own.hasPaid)
-        next.firstPurchase = own.firstPurchase
+        (next.firstPurchase, next.newDebt) = (own.firstPurchase, own.newDebt)
         if own.balance != 0 || currency == nil { next.currency = own.currency }
         return next
     }

@@ -21,24 +21,7 @@ struct Settling {
         // Only a payment that a restore has adopted can have another amount. That was right for
         // the original's version of the invoice, so the difference is neither owed nor credited.
         invoice.amountOverpaid += max(0, amount - invoice.amountDue)
-        // But the original has not collected a debt that arose here, as of a refused capture.
-        if invoice.total <= amount, amount < invoice.amountDue {
-            CustomerBalance(work: work).carry(
-                invoice.amountDue - amount, from: invoice, as: .unappliedFromInvoice)
-        } else if amount > invoice.amountDue {
-            // Or it has collected a debt with this invoice that the copy has put elsewhere.
-            let (balance, excess) = (CustomerBalance(work: work), amount - invoice.amountDue)
-            let running: [Subscription] = try work.all(work.billing.subscriptions.map(\.stem))
-            let ids = (running.flatMap(\.invoices) + work.billing.invoices).filter {
-                $0 != invoice.id
-            }
-            let others: [Invoice] = try work.all(ids.map(\.stem))
-            let debts = others.filter { $0.status == .open && $0.currency == invoice.currency }
-                .map { $0.amountDue - $0.total }
-            if debts.contains(excess) || balance.amount(in: invoice.currency) == excess {
-                balance.carry(-excess, from: invoice, as: .appliedToInvoice, key: "collected debt")
-            }
-        }
+        try RestoredInvoice(work: work).correctDebt(after: invoice)
         work.billing.isDelinquent = false
         try Standing(work: work).recover(by: invoice)
     }

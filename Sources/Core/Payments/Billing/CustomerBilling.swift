@@ -11,10 +11,21 @@ public struct CustomerBilling: Hashable, Sendable {
         case session(SessionID)
     }
 
+    /// The debts that a restored cluster has added to the balance, whether or not they are paid.
+    public struct NewDebt: Hashable, Sendable {
+        /// The opening of that cluster.
+        public let since: Timestamp
+        public let sum: Int64
+
+        public init(since: Timestamp, sum: Int64) { (self.since, self.sum) = (since, sum) }
+    }
+
     /// Of its balance and all its subscriptions; nil until the first of them.
     public var currency: Currency?
     /// Negative for credit. It is applied to the next invoice that is finalized.
     public var balance: Int64 = 0
+    /// From version 26 of the cluster on.
+    public var newDebt: NewDebt?
     /// Whether the last automatic attempt has failed.
     public var isDelinquent = false
     /// Whether an invoice with a price has ever been paid, also by a discount or a credit.
@@ -80,8 +91,10 @@ extension CustomerBilling: BinaryCodable {
     private static let invoiceTag: UInt8 = 38
     private static let sessionTag: UInt8 = 39
     private static let seenTag: UInt8 = 40
+    private static let debtTag: UInt8 = 41
 
     public func encode(to writer: inout ByteWriter) {
+        if let newDebt { writer.fields(Self.debtTag, newDebt.since, newDebt.sum) }
         if !seenAtSource.isEmpty { writer.fields(Self.seenTag, seenAtSource) }
         switch firstPurchase {
         case .invoice(let id)?: writer.fields(Self.invoiceTag, id)
@@ -96,6 +109,9 @@ extension CustomerBilling: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        if try reader.readTag(Self.debtTag) {
+            newDebt = NewDebt(since: try reader.field(), sum: try reader.field())
+        }
         if try reader.readTag(Self.seenTag) { seenAtSource = try reader.field() }
         if try reader.readTag(Self.invoiceTag) {
             firstPurchase = .invoice(try reader.field())
