@@ -35,7 +35,13 @@ enum Checks {
             "Task.sleep", "Task.yield", "Task.detached", "ContinuousClock", "SuspendingClock",
             "Date(", "UUID(", "SystemRandomNumberGenerator", "DispatchQueue",
         ]
-        let uses = names.flatMap { name in text.uses(of: name).map { (name, $0) } }
+        // Only a task of `NodeLoop.spawn` stays on the loop.
+        let tasks = text.uses(of: "Task {").filter {
+            file.path.hasPrefix("Sources/Server/") && !text.code[$0 - 1].mentions(".Task {")
+        }
+        let uses =
+            names.flatMap { name in text.uses(of: name).map { (name, $0) } }
+            + tasks.map { ("Task {", $0) }
         let calls = [".random(", ".shuffled(", ".randomElement("].flatMap { opening in
             text.callsWithoutGenerator(opening).map { (opening, $0) }
         }

@@ -62,6 +62,8 @@ struct PlantedTests {
             let edge = file(text, at: "Sources/CLI/sunny/A.swift")
             #expect(Checks.bannedNames(edge) == [])
         }
+        let bare = file("_ = Task { await run() }", at: "Sources/Server/Cluster/A.swift")
+        #expect(Checks.bannedNames(bare).count == 1)
         let innocent = [
             "// Task.sleep is not for us", "let text = \"Date()\"", "SettlementDate(now)",
             "Int.random(in: 0..<5, using: &source)", "list.shuffled(using: &source)",

@@ -29,7 +29,7 @@ package struct EdgesPage: Codable, Sendable {
     package init(_ node: Node) async {
         revoked = await node.clusterStatus().topology.revoked.edges
         let asks = await node.pages.nodes.sorted().map { name in
-            (name, Task { await node.pages.page("edges", of: name) })
+            (name, node.loop.spawn { await node.pages.page("edges", of: name) })
         }
         var found: [[String]: Edge] = [:]
         for (name, ask) in asks {

@@ -132,7 +132,7 @@ extension ClusterNode {
         for peer in connected where isUnused(peer, for: Self.unusedMax, at: now) {
             // Asks again in five seconds, and consents meanwhile.
             mesh.usedAt[peer] = now + (.seconds(5) - Self.unusedMax)
-            _ = Task { await self.part(from: peer) }
+            loop.spawn { await self.part(from: peer) }
         }
     }
 
@@ -194,7 +194,7 @@ extension ClusterNode {
         }
         for peer in peers + mesh.directory.sources where isConnected(peer) {
             let records = mesh.directory.news(for: peer)
-            if !records.isEmpty { _ = Task { await self.send(records, to: peer) } }
+            if !records.isEmpty { loop.spawn { await self.send(records, to: peer) } }
         }
     }
 

@@ -44,7 +44,7 @@ extension ClusterNode {
     func report(to member: MemberID) {
         let askedAt = loop.now
         let payload = ownReport.bytes
-        _ = Task {
+        loop.spawn {
             let outcome = await self.askDirectly(
                 member, of: Self.reportGroup, payload, deadline: askedAt + Self.reportTimeout)
             self.hear(outcome, from: member, askedAt: askedAt)

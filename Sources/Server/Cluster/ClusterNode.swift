@@ -430,7 +430,7 @@ extension ClusterNode: PeerReceiver {
         case .liveness(let bytes): takeLiveness(bytes, from: member)
         case .gossip(let bytes):
             if gossip?.receive(bytes, from: member) ?? true { refusedMessageCount += 1 }
-        case .ask(let ask): Task { await self.serve(ask, from: member) }
+        case .ask(let ask): loop.spawn { await self.serve(ask, from: member) }
         case .answer(let id, let answer):
             asks.take(id, from: member)?.resume(returning: AskOutcome(answer))
         case .topology(let topology):

@@ -34,7 +34,7 @@ actor DrainWatch: LoopActor {
                 continue
             }
             states[record.id] = .draining
-            _ = Task { await self.follow(record) }
+            loop.spawn { await self.follow(record) }
         }
         return Set(states.filter { $0.value == .drained }.keys)
     }

@@ -45,7 +45,7 @@ actor LoadKeeper: LoopActor {
     private func run() {
         guard !isRunning else { return }
         isRunning = true
-        _ = Task {
+        loop.spawn {
             repeat {
                 await loop.sleep(for: ShardLoad.interval)
                 guard let keeper = await node.keeper, await !keeper.isStopped else { break }

@@ -462,7 +462,7 @@ public actor PeerConnections: LoopActor {
             let bounded = PeerAsk(
                 id: ask.id, group: ask.group, budget: min(ask.budget, options.connectTimeout),
                 payload: ask.payload)
-            _ = Task {
+            loop.spawn {
                 let answer = await receiver.guestAsked(bounded, by: identity)
                 self.guestCount -= 1
                 self.say(.answer(ask.id, answer), on: connection)

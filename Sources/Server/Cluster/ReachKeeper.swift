@@ -127,7 +127,7 @@ package actor ReachKeeper: LoopActor, AskHandler {
         }
         guard !cause.isEmpty else { return searches[key] = nil }
         searches[key] = Search(cause: cause, pause: pause)
-        _ = Task { [pause] in
+        loop.spawn { [pause] in
             await self.search(for: groups, cause, links, on: node)
             self.searches[key]?.nextAt = self.loop.now + pause
         }
@@ -222,7 +222,7 @@ package actor ReachKeeper: LoopActor, AskHandler {
         let payload = ReachAsk(findings: findings).encoded
         for peer in node.members.peers.map(\.id)
         where groups.contains(where: { $0.canMove(to: peer) }) {
-            _ = Task {
+            loop.spawn {
                 _ = await node.ask(
                     peer, of: Self.group, payload, deadline: self.loop.now + Self.askSlack)
             }
@@ -254,7 +254,7 @@ package actor ReachKeeper: LoopActor, AskHandler {
             !doubted.contains(where: { book.isPaused(peer, for: $0, at: now) })
         {
             nextProofAt[peer, default: [:]][isOfLinks] = now + Self.pauses.upperBound
-            _ = Task { _ = await self.ask(peer, toProbe: doubted) }
+            loop.spawn { _ = await self.ask(peer, toProbe: doubted) }
         }
         return false
     }
@@ -291,7 +291,7 @@ package actor ReachKeeper: LoopActor, AskHandler {
         for need in needs where wanted.contains(need.counterpart) {
             guard probing.insert(need.counterpart).inserted else { continue }
             reached.remove(need.counterpart)
-            _ = Task { await self.run(need) }
+            loop.spawn { await self.run(need) }
         }
         let end = loop.now + Self.probeTimeout
         while !probing.isDisjoint(with: wanted), loop.now < end {

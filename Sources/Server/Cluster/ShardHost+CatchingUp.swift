@@ -23,7 +23,7 @@ extension ShardHost {
         observer?.shardStandingChanged(group)
         guard !isCatchingUp, isVoter else { return }
         isCatchingUp = true
-        _ = Task {
+        loop.spawn {
             var pause = Duration.milliseconds(50)
             while !isStopped, !isCaughtUp, isVoter {
                 let generation = snapshots.generation

@@ -45,7 +45,7 @@ extension ShardHost {
         let ask = report(windows)
         comparison.noteAsk()
         let generation = snapshots.generation
-        Task {
+        loop.spawn {
             let outcome = await node.ask(
                 peer, of: ClusterNode.checksumGroup, ask.encoded, deadline: loop.now + Self.askMax)
             // The state may have been replaced since the ask.
@@ -107,7 +107,7 @@ extension ShardHost {
             "\(difference); \(count) of the \(raft.configuration.voters.count) voters agree and "
             + "this node is not among them: its state is wrong and must not be served"
         let (storage, halt) = (snapshotStorage, halt)
-        Task {
+        loop.spawn {
             // If the mark cannot be written, the node stops all the same.
             await storage.writer.run(on: loop) {
                 try? StateMark.write(reason, in: storage.dataDirectory, storage.fileSystem)

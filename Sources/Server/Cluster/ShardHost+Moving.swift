@@ -59,7 +59,7 @@ extension ShardHost {
         // Another leader would send the snapshot from its first byte.
         guard urgency == .soon || !isSendingLargeSnapshot else { return false }
         guard urgency != .inLull else {
-            _ = Task { await self.moveInLull(to: able) }
+            loop.spawn { await self.moveInLull(to: able) }
             return true
         }
         isMoving = true
@@ -67,7 +67,7 @@ extension ShardHost {
         let order =
             able.filter { !failedTransferTargets.contains($0) }
             + able.filter(failedTransferTargets.contains)
-        _ = Task { await self.finishMove(to: order, urgency) }
+        loop.spawn { await self.finishMove(to: order, urgency) }
         return true
     }
 

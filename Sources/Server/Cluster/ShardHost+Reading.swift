@@ -22,7 +22,7 @@ extension ShardHost {
             loads.waiters.append(waiter)
             guard !loads.isRunning else { return }
             loads.isRunning = true
-            Task { await runLoads() }
+            loop.spawn { await runLoads() }
         }
     }
 

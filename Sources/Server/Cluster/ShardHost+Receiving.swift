@@ -43,7 +43,7 @@ extension ShardHost {
     private func enqueue(_ step: SnapshotShelf.Step) {
         snapshots.steps.append(step)
         guard snapshots.steps.count == 1 else { return }
-        _ = Task {
+        loop.spawn {
             while let step = snapshots.steps.first {
                 switch step {
                 case .store(let descriptor, let offset, let bytes):
@@ -60,7 +60,7 @@ extension ShardHost {
     private func watch(_ reception: SnapshotReception) {
         let (marker, descriptor) = (reception.marker, reception.descriptor)
         snapshots.offeredAt = loop.now
-        _ = Task {
+        loop.spawn {
             while !isStopped, snapshots.reception?.marker == marker {
                 if raft.incomingSnapshot == descriptor {
                     if raft.commitIndex >= descriptor.position.index {

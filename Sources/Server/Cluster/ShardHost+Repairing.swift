@@ -32,7 +32,7 @@ extension ShardHost {
         snapshots.isInstalling = true
         isRepairing = true
         catchUp()
-        _ = Task {
+        loop.spawn {
             while !isStopped, !isRepairOvertaken {
                 // Requests that wait for the state here go to the next leader.
                 if raft.isLeader { handOver() }
@@ -206,7 +206,7 @@ extension ShardHost {
         let served = ServedCopy(id: snapshots.nextID(), askedAt: loop.now)
         let (storage, store, group, id) = (snapshotStorage, store, group, served.id)
         servedCopy = served
-        _ = Task { [making = served.making] in
+        loop.spawn { [making = served.making] in
             let result = await storage.worker.run(on: loop) {
                 SnapshotResult { () throws(SnapshotError) in
                     try storage.make(group, id: id, from: store, making)

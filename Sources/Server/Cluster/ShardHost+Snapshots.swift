@@ -225,7 +225,7 @@ extension ShardHost {
         guard snapshots.delivery.recipients[peer]?.beginningCount.isMultiple(of: 3) == true
         else { return }
         let reader = SnapshotReader(SnapshotHeader(group: group, position: descriptor.position))
-        _ = Task {
+        loop.spawn {
             do throws(SnapshotAbandonment) { _ = try await verify(piece, reader) } catch {
                 replace(descriptor.id, "its first piece")
             }

@@ -224,7 +224,7 @@ public actor StateWriter: LoopActor {
     private func tick() {
         isResting = false
         guard !isStopped else { return }
-        Task { await self.turn() }
+        loop.spawn { await self.turn() }
     }
 
     private func turn() async {

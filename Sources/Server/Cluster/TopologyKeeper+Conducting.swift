@@ -30,7 +30,7 @@ extension TopologyKeeper {
         let topology = node.confirmedTopology
         guard topology.isFounded else {
             // The attempt at the start of the term may have failed.
-            if host.servingTerm != nil, !isChanging { _ = Task { await self.found() } }
+            if host.servingTerm != nil, !isChanging { loop.spawn { await self.found() } }
             return
         }
         let isWhole = isAtRest
@@ -43,7 +43,7 @@ extension TopologyKeeper {
         guard !isChanging else { return }
         takeNextStep(topology, look)
         if topology.version < node.supportedVersions.newest {
-            _ = Task { await self.raiseVersion() }
+            loop.spawn { await self.raiseVersion() }
         }
     }
 
@@ -122,7 +122,7 @@ extension TopologyKeeper {
         let heard = node.topology.epoch
         guard heard > node.confirmedTopology.epoch, !isChecking else { return }
         isChecking = true
-        _ = Task {
+        loop.spawn {
             if await host.readBarrier() {
                 await self.adoptStored()
                 if node.confirmedTopology.epoch < heard { await node.dropUnconfirmedTopology() }
@@ -137,7 +137,7 @@ extension TopologyKeeper {
         guard let term = group.servingTerm else { return false }
         if confirmedTerms[group.group] == term { return true }
         guard confirming.insert(group.group).inserted else { return false }
-        _ = Task { await self.confirm(group.group, term) }
+        loop.spawn { await self.confirm(group.group, term) }
         return false
     }
 
@@ -153,7 +153,7 @@ extension TopologyKeeper {
     private func report(_ settled: [SettledShard], _ metaEpoch: UInt64?) {
         guard !isReporting else { return }
         isReporting = true
-        _ = Task {
+        loop.spawn {
             _ = await self.perform(
                 .settle(settled, metaEpoch: metaEpoch), deadline: loop.now + Self.reportTimeout)
             self.isReporting = false
@@ -166,7 +166,7 @@ extension TopologyKeeper {
             idleLook = look
             return
         }
-        _ = Task {
+        loop.spawn {
             _ = await self.change { newest in
                 (newest.epoch == look.epoch ? step : look.nextStep(of: newest))
                     .map { .propose($0) } ?? .reply(.done(newest))

@@ -114,7 +114,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         await node.answer(for: host.group, by: self)
         await host.start(observer: self)
         scheduleConduct(isResting: false)
-        _ = Task { await self.announce() }
+        loop.spawn { await self.announce() }
     }
 
     /// - Parameter isDraining: asks a removed node, by its name, whether it still has requests.
@@ -151,7 +151,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
             // A new leader has not looked at its groups yet.
             keeper.wholeLook = nil
             keeper.unheardSince = [:]
-            _ = Task { await keeper.found() }
+            keeper.loop.spawn { await keeper.found() }
         }
     }
 
@@ -168,7 +168,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
                 keeper.adopt(topology)
             } else {
                 // A snapshot was installed: its topology is not in memory yet.
-                _ = Task { await keeper.adoptStored() }
+                keeper.loop.spawn { await keeper.adoptStored() }
             }
         }
     }

@@ -39,7 +39,7 @@ package actor DebitTransport: LinkTransport {
     }
 
     package func start() {
-        _ = Task {
+        loop.spawn {
             while !isStopped, state != .up {
                 let token = Base62.random(16, from: parts.random)
                 let fate = await run { folder throws(FileError) in

@@ -63,7 +63,7 @@ package actor DeliveryService: DeliveryRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await shard.run(job: "webhooks") { await loadEndpoints() } }
+        loop.spawn { await shard.run(job: "webhooks") { await loadEndpoints() } }
     }
 
     private func loadEndpoints() async {
@@ -180,7 +180,7 @@ package actor DeliveryService: DeliveryRole {
                     eventsCommitted(
                         of: MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive))
                 }
-                _ = Task { await follow(endpoint) }
+                loop.spawn { await follow(endpoint) }
             case .recordChanged(let record, _?), .recordTold(let record, _):
                 eventsCommitted(of: record.owner)
             case .balanceAvailable(let balance): eventsCommitted(of: balance.owner)
@@ -267,7 +267,7 @@ package actor DeliveryService: DeliveryRole {
     private func advance(_ id: EndpointID) {
         guard let outbox = outboxes[id], !outbox.isWorkDue, !shard.hasEnded else { return }
         outbox.isWorkDue = true
-        _ = Task { await shard.run(.job("webhooks to", id)) { await self.work(on: id) } }
+        loop.spawn { await shard.run(.job("webhooks to", id)) { await self.work(on: id) } }
     }
 
     private func work(on id: EndpointID) async {
@@ -285,7 +285,7 @@ package actor DeliveryService: DeliveryRole {
             }
             guard outbox.inFlight.count < Self.inFlightCountMax else { return }
             outboxes[id]!.inFlight.insert(one.number)
-            _ = Task {
+            loop.spawn {
                 await shard.run(.webhook(one.number, to: id)) { await self.deliver(one, to: id) }
             }
         }
@@ -538,7 +538,7 @@ package actor DeliveryService: DeliveryRole {
         guard !isCommitDue else { return }
         isCommitDue = true
         loop.schedule(after: Self.commitDelay) { [self] in
-            onLoop { deliveries in _ = Task { await deliveries.flush() } }
+            onLoop { deliveries in _ = deliveries.loop.spawn { await deliveries.flush() } }
         }
     }
 

@@ -116,7 +116,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     package func adopt(_ topology: Topology, adding replicas: [Replica<GatewayMachine>]) {
         for shard in replicas.map(makeShard) {
             shards.append(shard)
-            if isStarted { _ = Task { await self.start(shard) } }
+            if isStarted { loop.spawn { await self.start(shard) } }
         }
         shards.adopt(topology)
         for split in splits + topology.splits {
@@ -336,7 +336,7 @@ private actor Race<Reply: Sendable>: LoopActor {
             let timer = loop.schedule(after: max(.zero, deadline - loop.now)) { [self] in
                 onLoop { $0.finish(late) }
             }
-            Task {
+            loop.spawn {
                 let reply = await work()
                 timer.cancel()
                 self.finish(reply)

@@ -174,7 +174,7 @@ package actor ISO8583Transport: LinkTransport {
     package func checkAccess() -> ObservedAccess {
         guard messageTrouble != .macUnavailable else { return .failing }
         if case .up = phase, dialect[.echo] != nil, silence.wantsEcho(at: loop.now) {
-            _ = Task { _ = await self.control(.echo) }
+            loop.spawn { _ = await self.control(.echo) }
         }
         return silence.access(
             isUp: state == .up, isWaiting: matcher.inFlightCount > 0,
@@ -318,7 +318,7 @@ package actor ISO8583Transport: LinkTransport {
             phase = .signingOn(stream)
             stream.start(ConnectionHandler(link: self, connection: connectionNumber))
             let connection = connectionNumber
-            Task { await self.signOn(stream, connection: connection) }
+            loop.spawn { await self.signOn(stream, connection: connection) }
         }
     }
 
@@ -397,7 +397,7 @@ package actor ISO8583Transport: LinkTransport {
             onLoop { link in
                 guard case .up = link.phase else { return }
                 let connection = link.connectionNumber
-                Task { await link.echo(connection: connection) }
+                link.loop.spawn { await link.echo(connection: connection) }
             }
         }
     }
@@ -500,7 +500,7 @@ package actor ISO8583Transport: LinkTransport {
     private func take(_ arrival: Arrival) {
         let message = arrival.message
         if message.type.messageClass == .networkManagement, message.type.expectsResponse {
-            Task { await self.answer(arrival) }
+            loop.spawn { await self.answer(arrival) }
             return
         }
         switch matcher.match(message, now: loop.now) {

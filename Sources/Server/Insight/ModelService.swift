@@ -73,7 +73,7 @@ extension GatewayRouter {
         // Waiting for a task's value would leave the loop.
         return await loop.suspend { resumption in
             for (place, shard) in asked.enumerated() {
-                Task {
+                loop.spawn {
                     let answer = await within(deadline, else: nil) {
                         await shard.ask(ask, deadline: deadline)
                     }

@@ -52,7 +52,7 @@ package actor InvoicingService: BillingRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await shard.run(job: "count of held invoices") { await countHeld() } }
+        loop.spawn { await shard.run(job: "count of held invoices") { await countHeld() } }
     }
 
     package func doChores() {
@@ -60,7 +60,7 @@ package actor InvoicingService: BillingRole {
         guard isOpen, !hasPlannedNotices, shard.host.clusterVersion.supports(.renewalRecovery)
         else { return }
         hasPlannedNotices = true
-        _ = Task {
+        loop.spawn {
             guard await shard.untilArchiveIsRead() else { return }
             await shard.run(job: "timers of upcoming invoices") {
                 await NoticePlanner(shard: shard).run()
@@ -230,7 +230,7 @@ package actor InvoicingService: BillingRole {
         // The customer's own chain has made this commit, and goes on with it.
         guard chains[customer] == nil, startedCount < Self.startedCountMax else { return }
         startedCount += 1
-        _ = Task {
+        loop.spawn {
             if await mayWork() { await perform(due: id) }
             startedCount -= 1
         }
@@ -239,7 +239,7 @@ package actor InvoicingService: BillingRole {
     /// Starts the steps of a record for which a caller waits. Loop only.
     nonisolated func start(_ id: RecordID) {
         onLoop { service in
-            _ = Task { if await service.mayWork() { await service.perform(due: id) } }
+            _ = service.loop.spawn { if await service.mayWork() { await service.perform(due: id) } }
         }
     }
 
@@ -298,7 +298,7 @@ package actor InvoicingService: BillingRole {
         else { return }
         busy.insert(id)
         let end = loop.now + BillingTimer.attemptPatience
-        _ = Task {
+        loop.spawn {
             while !shard.hasEnded, loop.now < end,
                 await shard.replica.payment(payment.id)?.attempts.last?.isUnresolved == true
             { await loop.sleep(for: .milliseconds(100)) }
@@ -322,7 +322,7 @@ package actor InvoicingService: BillingRole {
         let ids = keyVersions.compactMap { $0.value < version ? $0.key : nil }
         guard !ids.isEmpty else { return }
         isCheckingKeys = true
-        _ = Task {
+        loop.spawn {
             defer { isCheckingKeys = false }
             // A dictionary's order would differ between two runs of a seed.
             for id in ids.sorted(by: { $0.stem < $1.stem }) {
@@ -344,7 +344,7 @@ package actor InvoicingService: BillingRole {
         else { return }
         searches.append(invoice.id)
         guard searches.count == 1 else { return }
-        _ = Task {
+        loop.spawn {
             while let id = searches.first {
                 if await advanceSearch(of: id) { searches.append(id) }
                 searches.removeFirst()

@@ -48,7 +48,7 @@ package actor EarlierLeaders: LoopActor {
             Set(node.members.all.map(\.region)).isSubset(of: regions.map(\.region))
         else { return silence }
         (mayBegin, unfencedCount) = (false, regions.count)
-        for links in regions { _ = Task { await self.fenceOut(at: links) } }
+        for links in regions { loop.spawn { await self.fenceOut(at: links) } }
         return silence
     }
 

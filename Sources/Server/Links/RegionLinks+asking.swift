@@ -115,7 +115,7 @@ extension RegionLinks {
             }
             if case .notSent(.refused) = reply, !isRefreshing {
                 // The link may be down: later attempts should not go by a report of a second ago.
-                _ = Task { await refresh() }
+                loop.spawn { await refresh() }
             }
             parts.metrics.linkAsked(region, "done")
             return reply
@@ -319,7 +319,7 @@ extension RegionLinks {
 
     /// Records in the log that a draining link has nothing in flight any more.
     func emptied(_ name: String, _ epoch: UInt64, _ term: Term) {
-        _ = Task {
+        loop.spawn {
             guard let owner = await self.current(), owner.term == term else { return }
             _ = await self.decide(.emptied(name, epoch: epoch), owner)
         }

@@ -138,7 +138,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
             links.serving.start(owner)
             links.noteOwner(links.node.seat.member, of: term)
             links.known = nil
-            _ = Task { await links.begin(owner) }
+            links.loop.spawn { await links.begin(owner) }
         }
     }
 
@@ -179,7 +179,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         onLoop { links in
             links.leaderGuess.leaderChanged()
             if links.known?.owner != leader { links.known = nil }
-            if links.isUsed, leader != nil { _ = Task { await links.refresh() } }
+            if links.isUsed, leader != nil { links.loop.spawn { await links.refresh() } }
             if let leader, links.isRefreshing { links.abandonAsks(notOf: leader) }
         }
     }
@@ -211,7 +211,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
 
     package nonisolated func shardApplied(_ group: GroupID) {
         onLoop { links in
-            _ = Task { await links.takeRegister() }
+            _ = links.loop.spawn { await links.takeRegister() }
         }
     }
 
@@ -232,7 +232,9 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         loop.schedule(after: Self.refreshInterval) { [self] in
             onLoop { links in
                 guard !links.isStopped else { return }
-                if links.isUsed, links.serving.server == nil { _ = Task { await links.refresh() } }
+                if links.isUsed, links.serving.server == nil {
+                    links.loop.spawn { await links.refresh() }
+                }
                 links.reviewAccess()
                 links.scheduleRefresh()
             }
@@ -256,7 +258,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         if let known, loop.now - known.heardAt <= Self.reportAgeMax {
             return known.report.links.map { $0.updated(by: register[$0.name]) }
         }
-        if !wasUsed { _ = Task { await refresh() } }
+        if !wasUsed { loop.spawn { await refresh() } }
         return nil
     }
 

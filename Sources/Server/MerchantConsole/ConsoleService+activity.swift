@@ -1,3 +1,4 @@
+import Environment
 import MerchantAPI
 import Payments
 import Primitives
@@ -24,7 +25,7 @@ extension ConsoleService {
         let name = MerchantActivity.pageName(
             part, of: MerchantMode(merchant: user.merchant, isLive: call.isLive))
         let asks = await peers.nodes.map { node in
-            (node, Task { await self.peers.page(name, of: node) })
+            (node, loop.spawn { await self.peers.page(name, of: node) })
         }
         var gathered = Gathered<Line>(nodeCount: asks.count)
         for (node, ask) in asks {

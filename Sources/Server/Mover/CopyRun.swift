@@ -163,8 +163,6 @@ actor CopyRun: LoopActor {
 
     // MARK: The items of a page
 
-    // A sendable closure that an isolated method makes would run on Swift's global pool.
-
     private nonisolated func take(_ kind: CatalogKind, _ objects: [JSONValue])
         async throws(SourceFault) -> Tally
     {

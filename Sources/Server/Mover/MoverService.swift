@@ -45,7 +45,7 @@ package actor MoverService: MoverRole {
 
     package func open() {
         isOpen = true
-        _ = Task { await shard.run(job: "moves after a restore") { await copyAfterRestore() } }
+        loop.spawn { await shard.run(job: "moves after a restore") { await copyAfterRestore() } }
     }
 
     func source(of move: Move) -> Source {
@@ -92,7 +92,9 @@ package actor MoverService: MoverRole {
             switch event {
             case .recordChanged(.invoice(let invoice), .invoicePaymentFailed?),
                 .recordTold(.invoice(let invoice), .invoicePaymentFailed):
-                onLoop { service in _ = Task { await service.seekNewCard(for: invoice) } }
+                onLoop { service in
+                    _ = service.loop.spawn { await service.seekNewCard(for: invoice) }
+                }
             default: continue
             }
         }
@@ -158,7 +160,7 @@ package actor MoverService: MoverRole {
 
     private func wake(_ owner: MerchantMode) {
         guard isOpen, drivers.updateValue(true, forKey: owner) == nil else { return }
-        _ = Task {
+        loop.spawn {
             while drivers.updateValue(false, forKey: owner) == true {
                 await shard.run(.job("move of", owner.merchant)) { await drive(owner) }
             }

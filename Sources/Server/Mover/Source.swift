@@ -222,7 +222,7 @@ private actor Batch<Item: Sendable>: LoopActor {
             let job = shard.work.presentWork
             await loop.suspend { resumption in
                 waiting = resumption
-                for _ in 0..<takerCount { Task { await self.take(shard, for: job) } }
+                for _ in 0..<takerCount { loop.spawn { await self.take(shard, for: job) } }
             }
         }
         return fault.map { .failure($0) } ?? .success(tally)

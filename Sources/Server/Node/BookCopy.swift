@@ -61,7 +61,7 @@ actor BookCopy<Book: OperatorsBook>: LoopActor, AskHandler {
 
     /// Returns once the stored book is in force, so that no request comes before its rules.
     func start() async {
-        _ = Task { await self.follow() }
+        loop.spawn { await self.follow() }
         guard isSupported, replica.host.isReplica else { return }
         // Bounded, as a damaged row is repaired by peers, which connect only after this.
         let end = loop.now + timeout
@@ -183,7 +183,7 @@ actor PeerRound: LoopActor {
     ) async -> [(peer: MemberID, bytes: [UInt8])] {
         await loop.suspend { (done: Resumption<Void>) in
             for peer in peers {
-                Task {
+                loop.spawn {
                     let outcome = await cluster.ask(peer, of: group, payload, deadline: deadline)
                     if case .answer(let bytes) = outcome { answers.append((peer, bytes)) }
                     endedCount += 1

@@ -21,7 +21,7 @@ actor CanaryMonitor: LoopActor {
     func adopt(_ topology: Topology) {
         guard topology.release?.canary != nil, !isRunning, let node else { return }
         isRunning = true
-        _ = Task { await self.run(on: node) }
+        loop.spawn { await self.run(on: node) }
     }
 
     private func run(on node: Node) async {

@@ -39,7 +39,7 @@ actor LinkShards: LoopActor, LinkShardHosting {
         guard !isStopped else { return }
         let replica: Replica<LinkMachine> = parts.replica(group, founders: shard.founders)
         found.append((shard.region, replica.host))
-        _ = Task { await self.start(replica, of: shard.region) }
+        loop.spawn { await self.start(replica, of: shard.region) }
     }
 
     private func start(_ replica: Replica<LinkMachine>, of region: String) async {

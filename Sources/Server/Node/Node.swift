@@ -284,9 +284,9 @@ public actor Node: LoopActor {
         await reputation.start()
         await edges.start()
         await cluster.start()
-        if let closedBy { _ = Task { await RestoredStart(self).run(closedBy) } }
+        if let closedBy { loop.spawn { await RestoredStart(self).run(closedBy) } }
         await backups.start()
-        _ = Task { await FileAccountAdoption(self).run() }
+        loop.spawn { await FileAccountAdoption(self).run() }
     }
 
     private func startVault() async {
@@ -377,7 +377,7 @@ public actor Node: LoopActor {
     /// A node whose disk is stuck or full leads nothing that a peer can.
     private func giveAway() {
         for host in hosts { host.handOver() }
-        _ = Task { for host in await self.linkHosts { host.handOver() } }
+        loop.spawn { for host in await self.linkHosts { host.handOver() } }
         keeper.host.handOver()
     }
 

@@ -86,14 +86,16 @@ package actor SetupService: SetupRole {
             if let number { schedulePoll(of: id, number, after: Self.firstPause) }
         }
         if intent.closing.contains(where: { $0.due == $0.since }) {
-            _ = Task { await shard.run(.timer(.setupIntent, id.stem, nil)) { await close(id) } }
+            loop.spawn { await shard.run(.timer(.setupIntent, id.stem, nil)) { await close(id) } }
         }
     }
 
     private func schedulePoll(of id: SetupIntentID, _ number: Int, after pause: Duration) {
         guard !shard.hasEnded else { return }
         let timer = loop.schedule(after: pause) { [self] in
-            onLoop { service in _ = Task { await service.poll(id, number, after: pause) } }
+            onLoop { service in
+                _ = service.loop.spawn { await service.poll(id, number, after: pause) }
+            }
         }
         polls[id] = (number, timer)
     }

@@ -127,7 +127,7 @@ actor SignerConnection: LoopActor, ByteStreamHandler {
         }
         state = .answering
         let request = Array(frame.payload)
-        _ = Task {
+        loop.spawn {
             let answer = await service.answer(request, of: peer)
             say(answer)
         }

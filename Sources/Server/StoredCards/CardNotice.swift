@@ -78,7 +78,7 @@ private actor CardRelay: LoopActor {
         // Awaiting a task's value would leave the loop.
         await loop.suspend { (done: Resumption<Void>) in
             for notice in notices {
-                _ = Task { await self.tell(notice, deadline: deadline, done) }
+                loop.spawn { await self.tell(notice, deadline: deadline, done) }
             }
         }
         return areTaken

@@ -62,7 +62,7 @@ actor FolderReader: LoopActor {
     }
 
     func start() {
-        _ = Task {
+        loop.spawn {
             while !isStopped {
                 let mark = shards().beginReading(source.name)
                 let hasMore = mark == nil ? false : await self.readNext()

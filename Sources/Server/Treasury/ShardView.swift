@@ -87,7 +87,6 @@ extension GatewayRouter {
             let open = routed.filter { answers[$0]?.range != map.range(of: $0) }
             if open.isEmpty { return routed.compactMap { answers[$0]?.answer } }
             for group in open {
-                // With a capture list, the closure would run on the global pool.
                 let end = deadline
                 let answer = await within(end, else: nil) {
                     await view.ask(ask, of: Int(group.rawValue), deadline: end)

@@ -150,7 +150,7 @@ package actor WebTransport: LinkTransport {
         if tokens.state(of: client, at: loop.now) == .missing {
             tokens.request(for: client)
             // Its answer may come after this call's deadline, and still serves the next.
-            _ = Task {
+            loop.spawn {
                 var answer: WebAnswer?
                 for (call, headers) in client.requests(scope: scope, merchant: merchant) {
                     let sendBy = self.loop.now + self.options.connectTimeout
@@ -361,7 +361,7 @@ package actor WebTransport: LinkTransport {
         guard !isStopped else { return }
         let usual = state == .up ? options.echoInterval : backoff.next(chance: parts.random.next())
         checkTimer = loop.schedule(after: pause ?? usual) { [self] in
-            onLoop { link in _ = Task { await link.check() } }
+            onLoop { link in _ = link.loop.spawn { await link.check() } }
         }
     }
 

@@ -5,7 +5,7 @@ public import Primitives
 /// The real one is a libuv loop on a thread of its own; the simulated one is a queue in a seeded
 /// world. All actors of a shard share a loop, so that an await between them runs inline. Members
 /// that are marked "loop only" must be called on the loop.
-public protocol NodeLoop: SerialExecutor {
+public protocol NodeLoop: SerialExecutor, TaskExecutor {
     /// The boot-time clock, read afresh: it goes on while the machine sleeps, and never back.
     var now: MonotonicInstant { get }
 
@@ -33,6 +33,16 @@ public protocol LoopTimer: Sendable {
 }
 
 extension NodeLoop {
+    /// Starts a task that stays on this loop, with its child tasks and the closures that it calls.
+    /// A bare `Task` inside it does not.
+    @discardableResult
+    public func spawn<Value: Sendable>(
+        @_inheritActorContext @_implicitSelfCapture
+        _ operation: sending @escaping @isolated(any) () async -> Value
+    ) -> Task<Value, Never> {
+        Task(executorPreference: self, operation: operation)
+    }
+
     /// Suspends the caller, an actor on this loop, for `duration`.
     public func sleep(for duration: Duration) async {
         await suspend { resumption in

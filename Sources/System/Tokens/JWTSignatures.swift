@@ -4,16 +4,18 @@ import FoundationEssentials
 public import WebWire
 
 /// The signatures of RFC 7518 and RFC 8037: elliptic curves by swift-crypto, RSA by OpenSSL.
+/// Each is computed in a detached task, as it takes too long for the node's loop.
 public struct JWTSignatures: TokenSignatures {
     public init() {}
 
     public func verifies(_ token: WebToken, with key: WebKey) async -> Bool {
         guard key.fits(token.algorithm) else { return false }
-        return (try? await Self.verify(token, key.canonical)) ?? false
+        let jwk = key.canonical
+        return await Task.detached { (try? Self.verify(token, jwk)) ?? false }.value
     }
 
     public func signature(of bytes: [UInt8], secret: [UInt8]) async -> [UInt8]? {
-        try? await Self.sign(bytes, secret)
+        await Task.detached { try? Self.sign(bytes, secret) }.value
     }
 
     public func publicKey(ofSecret secret: [UInt8]) -> WebKey? {
@@ -42,14 +44,12 @@ public struct JWTSignatures: TokenSignatures {
         return WebKey(["kty": "OKP", "crv": "Ed25519", "x": Self.text(bytes)])
     }
 
-    @concurrent
-    private static func sign(_ bytes: [UInt8], _ secret: [UInt8]) async throws -> [UInt8] {
+    private static func sign(_ bytes: [UInt8], _ secret: [UInt8]) throws -> [UInt8] {
         let key = try P256.Signing.PrivateKey(rawRepresentation: secret)
         return Array(try key.signature(for: bytes).rawRepresentation)
     }
 
-    @concurrent
-    private static func verify(_ token: WebToken, _ jwk: JSONValue) async throws -> Bool {
+    private static func verify(_ token: WebToken, _ jwk: JSONValue) throws -> Bool {
         let (signature, message): ([UInt8], [UInt8]) = (token.signature, token.signedBytes)
         func bytes(_ name: String) -> [UInt8] { Base64URL.decoded(jwk[name].text ?? "") ?? [] }
         func rsa(_ digest: String, _ padding: OpenSSLKey.Padding) -> Bool {

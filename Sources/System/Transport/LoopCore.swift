@@ -1,5 +1,6 @@
 import CLibUV
 import DequeModule
+import Environment
 import Primitives
 
 /// An object that is open on a loop and is notified when the loop ends.
@@ -47,6 +48,7 @@ protocol LoopResident: AnyObject {
     private let async: UnsafeMutablePointer<uv_async_t>
     private let timer: UnsafeMutablePointer<uv_timer_t>
     private var isOpen = false
+    private let jobs = JobRunner()
     private var ready = Deque<Ready>()
     private var endOfTurn = Deque<StoredAction>()
     private var timers = TimerQueue()
@@ -113,7 +115,9 @@ protocol LoopResident: AnyObject {
 
     // MARK: Running work
 
-    func enqueue(_ job: UnownedJob) { ready.append(.job(job)) }
+    func enqueue(_ job: UnownedJob) {
+        if !jobs.takesBack(job) { ready.append(.job(job)) }
+    }
 
     /// Runs `action` in this turn or the next, with nothing else on the stack.
     func soon(_ action: @escaping () -> Void) { ready.append(.action(action)) }
@@ -194,7 +198,8 @@ protocol LoopResident: AnyObject {
         switch ready {
         case .job(let job):
             // Each job is run once, as `popFirst` took it out, and its executor is this loop's.
-            unsafe job.runSynchronously(on: executor.asUnownedSerialExecutor())
+            unsafe jobs.run(
+                job, on: executor.asUnownedSerialExecutor(), executor.asUnownedTaskExecutor())
             statistics.jobRan()
         case .action(let action):
             action()

@@ -68,10 +68,16 @@ import Testing
             log.lines == ["called 1", "worker 42", "inner task", "waited 5, cancelled false"])
     }
 
-    @Test("a call of a concurrent function is reported with its name and its caller's loop")
+    @Test("a bare task's concurrent call is reported with its name and its caller's loop")
     func concurrentCall() throws {
         let log = Log()
-        let job = try #require(escape { _ in await escapeByConcurrentCall(log) })
+        let found = escape { resident in
+            Task {
+                resident.increment()
+                await escapeByConcurrentCall(log)
+            }
+        }
+        let job = try #require(found)
         #expect(job.destination == .globalPool)
         #expect(job.loop == "a#1")
         #expect(job.functions.contains { $0.contains("escapeByConcurrentCall") }, "\(job)")
@@ -92,39 +98,33 @@ import Testing
         #expect(job.functions.contains { $0.contains("escapeByMainActorTask") }, "\(job)")
     }
 
-    @Test("task groups, async let, streams, a task's value and a yield leave the loop")
+    @Test("task groups, async let, streams, a task's value and a yield stay on the loop")
     func libraryEscapes() {
-        let group = escape { resident in
+        let log = Log()
+        let job = escape { resident in
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await resident.increment() }
             }
-        }
-        #expect(group != nil)
-        let asyncLet = escape { resident in
             async let answer = resident.call(Resident(loop: resident.loop))
             _ = await answer
-        }
-        #expect(asyncLet != nil)
-        let stream = escape { _ in
             let (stream, continuation) = AsyncStream<Int>.makeStream()
-            continuation.finish()
+            resident.loop.post { continuation.finish() }
             for await _ in stream {}
+            await resident.loop.spawn { resident.increment() }.value
+            await resident.loop.spawn { [loop = resident.loop] in loop.checkIsolated() }.value
+            resident.loop.post { log.add("another's turn") }
+            await Task.yield()
+            log.add("done")
         }
-        #expect(stream != nil)
-        let value = escape { resident in
-            let task = Task { resident.increment() }
-            await task.value
-        }
-        #expect(value != nil)
+        #expect(job == nil)
+        #expect(log.lines == ["another's turn", "done"])
     }
 
-    @Test("where the world runs escaped jobs on the loop, task groups stay on its thread")
-    func adopted() throws {
-        var parameters = WorldParameters()
-        parameters.escapes = .runOnLoop
+    @Test("a task group has the same history in each run")
+    func groupHistory() throws {
         let hashes = try (0..<2).map { _ in
             let log = Log()
-            let hash = try World.simulate(seed: 5, parameters: parameters) { world in
+            let hash = try World.simulate(seed: 5) { world in
                 world.addProcess("a").start { incarnation in
                     let resident = Resident(loop: incarnation.loop, log: log)
                     incarnation.loop.start(resident) { resident in

@@ -54,6 +54,20 @@ private actor Counter {
         }
     }
 
+    @Test("a spawned task calls inline too, and its children stay on the loop")
+    func spawns() async throws {
+        try await withLoop { loop in
+            let task = loop.spawn {
+                async let isOnLoop = loop.isCurrent
+                let calls = await Counter(loop: loop).call(Counter(loop: loop), times: 1000)
+                return (await isOnLoop, calls.jobs)
+            }
+            let (isOnLoop, jobs) = await task.value
+            #expect(isOnLoop)
+            #expect(jobs == 0)
+        }
+    }
+
     @Test("actors of two loops call each other across the threads")
     func callsAcross() async throws {
         try await withLoop { first in

@@ -50,7 +50,7 @@ actor PageCards: LoopActor {
         guard payment.attemptSeekingCard != nil, searching.insert(payment.id).inserted else {
             return
         }
-        Task {
+        loop.spawn {
             await shard.run(.watch(of: payment.id)) { await self.search(payment.id, in: shard) }
         }
     }

@@ -143,7 +143,7 @@ actor DeferralQueue: LoopActor {
     private func wake() {
         guard !isRunning, shard != nil, !entries.isEmpty else { return }
         isRunning = true
-        _ = Task { await run() }
+        loop.spawn { await run() }
     }
 
     private func run() async {
@@ -158,7 +158,7 @@ actor DeferralQueue: LoopActor {
                     shard.endsDeferral(from: turn.stamp) || shard.hasLink(for: owner),
                     inFlight.insert(id).inserted
                 else { continue }
-                _ = Task { await send(id, in: shard) }
+                loop.spawn { await send(id, in: shard) }
                 await loop.sleep(for: Self.pace)
             }
             await loop.sleep(for: Self.pollInterval)

@@ -14,7 +14,7 @@ actor BoundedWait: LoopActor {
         let timer = loop.schedule(after: patience) { [self] in onLoop { $0.end() } }
         await loop.suspend { resumption in
             waiting = resumption
-            Task { await self.finish(work) }
+            loop.spawn { await self.finish(work) }
         }
         timer.cancel()
     }

@@ -108,7 +108,7 @@ struct ProcessorWatch {
     {
         loop.schedule(after: pause) {
             guard !shard.hasEnded else { return }
-            shard.onLoop { shard in _ = Task { await shard.run(.watch(of: id), work) } }
+            shard.onLoop { shard in _ = shard.loop.spawn { await shard.run(.watch(of: id), work) } }
         }
     }
 

@@ -20,7 +20,7 @@ extension TransactionActor {
         // The shard would not serve during one commit after the other.
         for request in found.pendingRequests {
             runningRequestCount += 1
-            Task {
+            loop.spawn {
                 let mark = shard.work.begin(.payment(found))
                 defer { mark.end() }
                 await self.giveUp(request, of: found)
@@ -93,7 +93,7 @@ extension TransactionActor {
     func awaitRelease(of payment: Payment) {
         guard !awaitsRelease else { return }
         awaitsRelease = true
-        Task {
+        loop.spawn {
             if await shard.untilReleased(.payment(payment)) {
                 // A message of this term may still be on its way.
                 while runningRequestCount > 0, !shard.hasEnded {

@@ -21,7 +21,7 @@ extension TransactionActor {
     func startWork(_ payment: Payment, begun: BegunRequest? = nil) {
         if let begun {
             runningRequestCount += 1
-            Task {
+            loop.spawn {
                 let mark = shard.work.begin(.payment(payment))
                 defer { mark.end() }
                 await self.runRequest(payment, begun.request, begun.window)
@@ -29,11 +29,11 @@ extension TransactionActor {
         }
         if payment.nextEffect?.state == .open, !isOutboxRunning {
             isOutboxRunning = true
-            Task { await self.runOutbox() }
+            loop.spawn { await self.runOutbox() }
         }
         if payment.surpluses.contains(where: { $0.isDue }), !isReturningSurpluses {
             isReturningSurpluses = true
-            Task { await self.returnSurpluses() }
+            loop.spawn { await self.returnSurpluses() }
         }
     }
 

@@ -295,7 +295,7 @@ package actor TransactionActor: LoopActor {
         for pending in pendingCommands where pending.timer == nil {
             let (commandID, patience) = (pending.id, max(.zero, pending.deadline - loop.now))
             pending.timer = loop.schedule(after: patience) { [self] in
-                onLoop { actor in _ = Task { await actor.patienceEnded(commandID) } }
+                onLoop { actor in _ = actor.loop.spawn { await actor.patienceEnded(commandID) } }
             }
         }
     }

@@ -133,7 +133,7 @@ actor CardExchange: LoopActor, AskHandler {
         writer.fields(peer.cursor.position == 0, news)
         let (payload, cursor) = (writer.takeBytes(), next)
         let isLast = (1..<Self.historyCountMax).contains(news.count)
-        _ = Task { await self.deliver(payload, to: member, then: cursor, isLast: isLast) }
+        loop.spawn { await self.deliver(payload, to: member, then: cursor, isLast: isLast) }
     }
 
     private func deliver(

@@ -62,7 +62,7 @@ package actor Screener: LoopActor {
     func begin(in shard: ShardGateway) {
         guard !hasEnded else { return }
         self.shard = shard
-        _ = Task { await shard.run(job: "card histories") { await readHistories() } }
+        loop.spawn { await shard.run(job: "card histories") { await readHistories() } }
     }
 
     func end() { (hasEnded, shard) = (true, nil) }
@@ -222,7 +222,7 @@ package actor Screener: LoopActor {
     private func loadProfiles(within patience: Duration?) async {
         if loadingSince == nil {
             loadingSince = loop.now
-            _ = Task {
+            loop.spawn {
                 guard let shard else { return await readProfiles() }
                 await shard.run(job: "fraud profiles") { await readProfiles() }
             }
@@ -276,7 +276,7 @@ package actor Screener: LoopActor {
     /// Rewrites the rows of cards that were erased at another shard.
     func followErasure(of keys: [UInt64]) {
         guard keys.count(where: { radar.histories.followErasure(of: $0) }) > 0 else { return }
-        _ = Task { await commitChanges() }
+        loop.spawn { await commitChanges() }
     }
 
     /// Commits the changed rows without waiting for the next payment.
@@ -315,7 +315,7 @@ package actor Screener: LoopActor {
                     before.fraudSource != recorded.payment.fraudSource
                         || before.fraudSource == .dismissed
                 else { continue }
-                _ = Task {
+                loop.spawn {
                     await shard?.run(.job("fraud report of", scope.payment)) {
                         await countFraud(of: recorded.payment, isFirst: !before.isReportedAsFraud)
                     }

@@ -42,7 +42,7 @@ package actor ExpiryService: ShardService {
 
     package func open() {
         if shard.routing.directory.hasRegionalMethods {
-            _ = Task { await shard.run(job: "polls of payers") { await pollPayers() } }
+            loop.spawn { await shard.run(job: "polls of payers") { await pollPayers() } }
         }
     }
 
@@ -60,7 +60,7 @@ package actor ExpiryService: ShardService {
     package nonisolated func tick() {
         shard.codes.onLoop { $0.expire() }
         onLoop { service in
-            if !service.closes.isEmpty { _ = Task { await service.checkCloses() } }
+            if !service.closes.isEmpty { service.loop.spawn { await service.checkCloses() } }
         }
     }
 

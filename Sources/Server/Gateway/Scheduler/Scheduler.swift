@@ -103,7 +103,7 @@ package actor Scheduler: ShardService {
         }
         scheduleTick(after: interval)
         rest = nil
-        _ = Task { await workThenRest() }
+        loop.spawn { await workThenRest() }
     }
 
     private func workThenRest() async {
@@ -172,7 +172,7 @@ package actor Scheduler: ShardService {
     private func resumeStarting() {
         guard !isStarting else { return }
         isStarting = true
-        _ = Task { await startItems() }
+        loop.spawn { await startItems() }
     }
 
     /// Reads and starts items, until the queue has to wait for a running one or for a pass.
@@ -197,7 +197,7 @@ package actor Scheduler: ShardService {
             while count < Self.batchCount, let item = queue.next() {
                 // Billing's steps write many rows. At half the pace 100,000 take nine minutes.
                 count += item.object.kind == .invoice || item.object.kind == .subscription ? 2 : 1
-                _ = Task { await perform(item) }
+                loop.spawn { await perform(item) }
             }
             if count > 0 || isPageFull {
                 await shard.admission.yieldToCallers(after: isPageFull ? Self.batchCount : count)

@@ -111,7 +111,7 @@ package actor ShardServices: LoopActor {
             services.hasChores = true
             guard !services.isWorking, services.isOpen else { return }
             services.isWorking = true
-            _ = Task { await services.work() }
+            services.loop.spawn { await services.work() }
         }
     }
 

@@ -162,7 +162,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
     package nonisolated func shardBeganServing(_ group: GroupID, term: Term) {
         onLoop { shard in
             let gateway = shard.startGateway(of: term)
-            _ = Task { await shard.begin(gateway) }
+            shard.loop.spawn { await shard.begin(gateway) }
         }
     }
 
@@ -497,7 +497,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         onLoop { shard in
             guard shard.lateApprovalCount < Self.lateApprovalCountMax else { return }
             shard.lateApprovalCount += 1
-            _ = Task { await shard.deliver(approval) }
+            shard.loop.spawn { await shard.deliver(approval) }
         }
     }
 

@@ -29,7 +29,7 @@ actor LoadMeter: LoopActor {
         onLoop { meter in
             if meter.requests.isEmpty {
                 loop.schedule(after: ShardLoad.interval) { [self] in
-                    onLoop { meter in _ = Task { await meter.report() } }
+                    onLoop { meter in _ = meter.loop.spawn { await meter.report() } }
                 }
             }
             meter.requests[slot, default: 0] += 1

@@ -41,8 +41,6 @@ actor LoopEntrance: LoopActor, MerchantEntrance {
         }
     }
 
-    // Methods of the actor do the work: an async closure from outside passed through the pool.
-
     nonisolated func respond(
         to request: APIRequest, on thread: any EventLoop,
         reply: @escaping @Sendable (APIResponse) -> Void
@@ -61,7 +59,7 @@ actor LoopEntrance: LoopActor, MerchantEntrance {
         _ request: APIRequest, _ thread: any EventLoop,
         _ reply: @escaping @Sendable (APIResponse) -> Void
     ) {
-        Task {
+        loop.spawn {
             let answer = await self.answer(request)
             self.send(to: thread) { reply(answer) }
         }
@@ -71,7 +69,7 @@ actor LoopEntrance: LoopActor, MerchantEntrance {
         _ head: APIRequest, isUpload: Bool, _ thread: any EventLoop,
         _ reply: @escaping @Sendable (APIResponse?) -> Void
     ) {
-        Task {
+        loop.spawn {
             let answer = await self.check(head, isUpload: isUpload)
             self.send(to: thread) { reply(answer) }
         }

@@ -98,7 +98,7 @@ package actor ReportService: ShardService {
     /// Works on a run until it is not open any more.
     func take(_ id: ReportRunID) {
         guard !isClosed, active.insert(id).inserted else { return }
-        _ = Task { await shard.run(.job("report run", id)) { await self.work(on: id) } }
+        loop.spawn { await shard.run(.job("report run", id)) { await self.work(on: id) } }
     }
 
     package nonisolated var dueKinds: [RecordKind] { [.reportRun] }

@@ -141,7 +141,7 @@ package actor SubscriberService: SubscriberRole {
     /// A restored shard that is still closed may yet replay the original's entry.
     private func start(_ id: SessionID) {
         if isOpen {
-            _ = Task { await shard.run(.timer(.session, id.stem, nil)) { await settle(id) } }
+            loop.spawn { await shard.run(.timer(.session, id.stem, nil)) { await settle(id) } }
         }
     }
 }

@@ -55,7 +55,7 @@ package actor ErasureService: AnsweringService {
             if erasures[subject] == nil, running.count < Self.searchCountMax {
                 if erasures.count >= Self.erasureCountMax { erasures = running }
                 erasures[subject] = .searching
-                _ = Task {
+                loop.spawn {
                     await shard.run(job: "erasure") {
                         self.erasures[subject] = await self.runErasure(of: subject)
                     }

@@ -40,7 +40,7 @@ package actor PrivacyService: ShardService {
         }
         guard job.version == 1 else { return nil }
         for object in job.objects where await person(of: object, job.owner) == nil {
-            return .noSuchObject(object)
+            return .noSuchObject(id: object.description)
         }
         let (owner, since) = (job.owner, job.created.milliseconds - CivilDay.milliseconds)
         let recent = AggregateQuery(
@@ -68,7 +68,9 @@ package actor PrivacyService: ShardService {
     private func take(_ job: PrivacyJob) {
         guard job.isOpen else { return }
         queue.append((job.stem, job.owner))
-        if queue.count == 1 { _ = Task { await shard.run(job: "redaction") { await self.work() } } }
+        if queue.count == 1 {
+            loop.spawn { await shard.run(job: "redaction") { await self.work() } }
+        }
     }
 
     private func work() async {

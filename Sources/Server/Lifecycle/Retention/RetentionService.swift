@@ -138,7 +138,7 @@ package actor RetentionService: AnsweringService {
         guard mayHavePolicy, !isSweeping, !shard.work.pausesAll, !shard.onLoop({ $0.isClosed })
         else { return }
         isSweeping = true
-        _ = Task { await shard.run(job: "retention") { await self.sweep() } }
+        loop.spawn { await shard.run(job: "retention") { await self.sweep() } }
     }
 
     private func sweep() async {
@@ -187,7 +187,7 @@ package actor RetentionService: AnsweringService {
     private func preview(_ policy: RetentionPolicy, for ask: RetentionAsk) {
         guard !isPreviewing, !previews.contains(where: { $0.ask == ask }) else { return }
         isPreviewing = true
-        _ = Task {
+        loop.spawn {
             defer { self.isPreviewing = false }
             guard let counts = await self.makePass(policy, isPreview: true)?.run() else { return }
             self.previews = self.previews.suffix(Self.previewCountMax - 1) + [(ask, counts)]

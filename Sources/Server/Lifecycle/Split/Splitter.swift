@@ -57,7 +57,7 @@ actor Splitter: LoopActor {
         onLoop { splitter in
             guard !splitter.isRunning, splitter.next != nil else { return }
             splitter.isRunning = true
-            _ = Task { await splitter.run() }
+            splitter.loop.spawn { await splitter.run() }
         }
     }
 
@@ -175,9 +175,14 @@ actor Splitter: LoopActor {
     /// The child's number will be in its references. A copy that is restored without the split has
     /// no such shard, and could not adopt their charges. The archiver's rounds report a failure.
     private func archiveLayout(_ work: Work) async -> Bool {
-        guard let archiver = shard.archiver else { return true }
+        guard let archive else { return true }
         guard shard.node.confirmedTopology.splits.contains(work.split) else { return false }
-        return (try? await archiver.ship(work.gateway)) != nil
+        return await archive.catchUp(with: work.gateway)
+    }
+
+    /// Nil without a destination for backups.
+    private var archive: (any SplitArchive)? {
+        shard.onLoop { $0.services }.lazy.compactMap { $0 as? any SplitArchive }.first
     }
 
     /// The scan only finds the keys. Their rows are read right before they are sent, so that a
@@ -321,8 +326,9 @@ actor Splitter: LoopActor {
     private func purge(_ work: inout Work) async -> SplitInstance.Outcome {
         let gateway = work.gateway
         // Archives the child's opening before the parent's archive loses the rows.
-        _ = await shard.directory.shard(work.split.child)?.ask(
-            BackupAsk.lastBackup, deadline: loop.now + Self.timeout)
+        if let child = shard.directory.shard(work.split.child) {
+            await archive?.archive(child: child, deadline: loop.now + Self.timeout)
+        }
         var feeds = replica.keyedPortions(.feed, withHidden: true) { keys, _ in keys }
         while let keys = await feeds.next() { work.copier.noteOwners(in: keys) }
         // Profiles go before their feeds, which a new leader needs to find them.

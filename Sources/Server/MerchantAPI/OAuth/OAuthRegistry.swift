@@ -74,7 +74,7 @@ package actor OAuthRegistry {
         for start in stride(from: 0, to: merchants.count, by: Self.batchCount) {
             var tasks: [Task<Bool, Never>] = []
             for merchant in merchants[start...].prefix(Self.batchCount) {
-                tasks.append(Task { await self.endGrant(to: id, of: merchant) })
+                tasks.append(loop.spawn { await self.endGrant(to: id, of: merchant) })
             }
             for task in tasks where await !task.value { leftCount += 1 }
         }

@@ -124,7 +124,7 @@ private actor ObjectFetch: LoopActor {
     ) async -> [QueryReply] {
         await loop.suspend { resumption in
             for query in queries {
-                Task {
+                loop.spawn {
                     let reply = await gateway.answer(query, by: asker, deadline: deadline)
                     replies.append(reply)
                     if replies.count == queries.count { resumption.resume() }

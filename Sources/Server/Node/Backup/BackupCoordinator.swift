@@ -71,7 +71,7 @@ package actor BackupCoordinator: LoopActor {
 
     func start() {
         guard let hours = options?.everyHours, hours > 0 else { return }
-        _ = Task { await self.scheduleBackups(everyHours: hours) }
+        loop.spawn { await self.scheduleBackups(everyHours: hours) }
     }
 
     func stop() { isStopping = true }
@@ -113,7 +113,7 @@ package actor BackupCoordinator: LoopActor {
         if cluster.version.supports(.backupInterruptions) { backupRun?.isInterrupted = false }
         // Leaders' clocks differ by less.
         let begun = now.advanced(byMilliseconds: -5000)
-        _ = Task {
+        loop.spawn {
             do {
                 var (count, stamps) = (0, [Timestamp]())
                 // A shard that is still unknown afterwards was made behind all stamps.

@@ -112,10 +112,10 @@ actor EdgeSession: LoopActor, EdgeReader {
             sendNews()
         case (.check(let id, let head), _?):
             guard head.isSound else { return refuse(id, .malformed) }
-            if begin(id, byteCount: 0) { _ = Task { await self.check(id, head) } }
+            if begin(id, byteCount: 0) { loop.spawn { await self.check(id, head) } }
         case (.request(let id, let request), _?): open(id, request)
         case (.more(let id), _?):
-            if begin(id, byteCount: 0) { _ = Task { await self.sendPart(id) } }
+            if begin(id, byteCount: 0) { loop.spawn { await self.sendPart(id) } }
         }
     }
 
@@ -164,7 +164,7 @@ actor EdgeSession: LoopActor, EdgeReader {
         guard begin(id, byteCount: body.count) else { return }
         report?.requestCount += 1
         desk.onLoop { $0.countRequest() }
-        _ = Task { await self.serve(id, head, body) }
+        loop.spawn { await self.serve(id, head, body) }
     }
 
     private func serve(_ id: UInt64, _ head: ForwardedHead, _ body: SensitiveBytes) async {

@@ -129,8 +129,8 @@ package actor PackCopy: LoopActor {
 
     func start(_ router: GatewayRouter) async {
         await cluster.answer(for: ClusterNode.packGroup, by: self)
-        _ = Task { await self.follow(router) }
-        _ = Task { await self.followBinding(router) }
+        loop.spawn { await self.follow(router) }
+        loop.spawn { await self.followBinding(router) }
     }
 
     func stop() { isStopped = true }

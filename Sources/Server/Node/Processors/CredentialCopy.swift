@@ -78,7 +78,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
             askedAt[key].map({ loop.now - $0 >= Self.askPause }) ?? true
         else { return }
         askedAt[key] = loop.now
-        _ = Task {
+        loop.spawn {
             let mayLearn = await CredentialStore(node).learnAccount(of: key.link, key.merchant)
             if !mayLearn { self.askedAt[key] = nil }
         }
@@ -95,7 +95,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     func start(isNeeded: Bool, for node: Node) async {
         self.node = node
         await cluster.answer(for: ClusterNode.credentialGroup, by: self)
-        if isNeeded { _ = Task { await self.follow() } }
+        if isNeeded { loop.spawn { await self.follow() } }
     }
 
     func stop() { isStopped = true }
@@ -146,7 +146,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         var openCount = peers.count
         await loop.suspend { (done: Resumption<Void>) in
             for peer in peers {
-                _ = Task {
+                loop.spawn {
                     await self.ask(peer, ask, deadline: deadline)
                     openCount -= 1
                     if openCount == 0 { done.resume() }
@@ -177,7 +177,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
             memories[Key(link: account.link, merchant: account.merchant)] = account.memory
         }
         askedAt = askedAt.filter { entries[$0.key] == before[$0.key] }
-        if node != nil { _ = Task { await self.node?.links.updateMetrics() } }
+        if node != nil { loop.spawn { await self.node?.links.updateMetrics() } }
     }
 
     private func answer(_ payload: [UInt8]) async -> AskAnswer {

@@ -101,11 +101,13 @@ actor LinkCheck: LoopActor {
         // Side by side, as each may wait for notices.
         let methods = account.link.options.methods
         let cases = methods.contains(.card) ? Case.allCases : []
-        var tasks = cases.map { one in Task { await result(of: one) } }
+        var tasks = cases.map { one in loop.spawn { await result(of: one) } }
         for kind in methods where kind.rules != nil {
             for cancels in kind.showsAction ? [false, true] : [false] {
                 tasks.append(
-                    Task { await MethodCheck.result(of: kind, cancels: cancels, at: self.account) })
+                    loop.spawn {
+                        await MethodCheck.result(of: kind, cancels: cancels, at: self.account)
+                    })
             }
         }
         for task in tasks { results.append(await task.value) }

@@ -46,7 +46,7 @@ package actor LinkChecker: LoopActor {
         if let last = runs[name], last.results == nil { throw .isRunning }
         let id = Base62.random(14, from: node.random)
         runs[name] = LinkCheckRun(id: id)
-        _ = Task {
+        loop.spawn {
             let results: [CheckResult]
             if let link = node.webLinks[name] {
                 results = await check(

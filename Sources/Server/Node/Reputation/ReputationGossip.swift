@@ -101,7 +101,7 @@ actor ReputationGossip: LoopActor, AskHandler {
         var writer = ByteWriter()
         writer.fields(scores, demands)
         let payload = writer.bytes
-        _ = Task { await self.deliver(payload, number: number, upTo: upTo, to: member) }
+        loop.spawn { await self.deliver(payload, number: number, upTo: upTo, to: member) }
     }
 
     private func deliver(_ payload: [UInt8], number: Int, upTo: UInt64, to member: MemberID) async {

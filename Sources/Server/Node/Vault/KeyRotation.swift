@@ -68,7 +68,7 @@ actor KeyRotation: LoopActor, AskHandler {
         let isConfirmed = await vault.notedVersion != nil || isFounder
         cluster.updateKeys { ($0.maySeal, $0.completeAt) = (isConfirmed, loop.now) }
         await cluster.answer(for: ClusterNode.vaultGroup, by: self)
-        _ = Task {
+        loop.spawn {
             if isConfirmed { _ = await vault.noteVersion() }
             while !self.isStopped {
                 await loop.sleep(for: cluster.maySeal ? Self.busyInterval : .milliseconds(50))
@@ -239,7 +239,7 @@ actor KeyRotation: LoopActor, AskHandler {
         polls[poll] = ([:], peers.count)
         await loop.suspend { (done: Resumption<Void>) in
             for peer in peers {
-                _ = Task {
+                loop.spawn {
                     if await self.ask(peer, ask, in: poll, deadline: deadline) { done.resume() }
                 }
             }

@@ -65,7 +65,7 @@ actor KeyringCopier: LoopActor {
         let isDue = known.map { loop.now >= $0.until } ?? true
         if isDue, !isBusy, parts.destination != nil || keyring.newest.stage == .staged {
             isBusy = true
-            _ = Task { await self.copy(keyring, parts, mayWrite: mayWrite) }
+            loop.spawn { await self.copy(keyring, parts, mayWrite: mayWrite) }
         }
         return known?.isKept == true
     }
@@ -87,7 +87,7 @@ actor KeyringCopier: LoopActor {
         guard let destination = parts.destination else { return nil }
         if writeDeadline == nil {
             writeDeadline = loop.now + Self.patience
-            _ = Task {
+            loop.spawn {
                 self.written = await parts.copyWorker.run(on: loop) {
                     Result<Keyring?, any Error> { try destination.store(keyring) ? keyring : nil }
                 }

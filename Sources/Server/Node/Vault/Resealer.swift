@@ -65,7 +65,7 @@ actor Resealer: LoopActor {
             resealer.goal = goal
             guard goal != nil, !resealer.isRunning else { return }
             resealer.isRunning = true
-            _ = Task { await resealer.run() }
+            resealer.loop.spawn { await resealer.run() }
         }
     }
 

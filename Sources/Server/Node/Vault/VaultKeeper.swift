@@ -74,7 +74,7 @@ actor VaultKeeper: LoopActor {
 
     func start() {
         guard let interval = environment.vault.vault.probeInterval else { return }
-        _ = Task {
+        loop.spawn {
             var pause = Self.retryPauseMin
             while !self.isStopped {
                 await loop.sleep(for: failure == nil ? interval : pause)

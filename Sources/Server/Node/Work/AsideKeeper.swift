@@ -111,7 +111,7 @@ package actor AsideKeeper: LoopActor, AskHandler {
             guard !work.isSetAside(failed) else { return }
             let news = [entry(for: failed, .failed, reason)]
             work.list.put(news)
-            _ = Task { await follow(news) }
+            loop.spawn { await follow(news) }
         }
     }
 
@@ -183,7 +183,7 @@ package actor AsideKeeper: LoopActor, AskHandler {
         guard !list.isEmpty else { return }
         for peer in cluster.members.peers.map(\.id)
         where acknowledged[peer] != revision && telling.insert(peer).inserted {
-            _ = Task { await tell(peer) }
+            loop.spawn { await tell(peer) }
         }
     }
 

@@ -159,7 +159,7 @@ package actor SearchService: SearchRole {
         indexed[list, default: IndexedList(searchedAt: loop.now)].searchedAt = loop.now
         guard !isIndexing else { return }
         isIndexing = true
-        _ = Task { await self.runSweeps() }
+        loop.spawn { await self.runSweeps() }
     }
 
     private var listsBySize: [SearchList] {

@@ -75,7 +75,7 @@ actor BookReader: LoopActor {
     private var interval: Duration { link.isLive ? .seconds(1800) : pause }
 
     func start() {
-        _ = Task {
+        loop.spawn {
             while !isStopped {
                 if let mark = shards().beginReading(link.name) {
                     await self.visitAccounts()

@@ -77,7 +77,7 @@ actor InboxReader: LoopActor {
     }
 
     func start() {
-        _ = Task {
+        loop.spawn {
             while !isStopped {
                 if let mark = shards().beginReading(source.name) {
                     await self.doRound()

@@ -151,7 +151,7 @@ actor SanctionsScreener: LoopActor {
         let isUncounted = undecided == nil && shard.host.clusterVersion.supports(.sanctions)
         guard !isFollowing, isDue || isUncounted else { return }
         isFollowing = true
-        _ = Task {
+        loop.spawn {
             if isUncounted { _ = await inLane { undecided = await holds().undecidedCount } }
             await shard.run(job: "sanctions screening") { await self.follow() }
             isFollowing = false

@@ -18,6 +18,7 @@ public final class SimulatedLoop: NodeLoop, CustomStringConvertible, @unchecked 
     let world: World
     let process: SimulatedProcess
     private let name: String
+    private let jobs = JobRunner()
     // As in `World`: looked at several times a step, and never held by reference meanwhile.
     @exclusivity(unchecked) private var work = Deque<Work>()
     @exclusivity(unchecked) private var endOfTurnActions: [() -> Void] = []
@@ -73,24 +74,12 @@ public final class SimulatedLoop: NodeLoop, CustomStringConvertible, @unchecked 
     }
 
     /// Starts a task of `actor`, which must live on this loop, at the loop's next turn.
-    ///
-    /// How a task gets to an actor without touching the global pool (Swift 6.3.1, measured): `Task
-    /// { … }` is enqueued on the actor's executor at once if its closure is isolated to the actor,
-    /// which it is when it is written in the actor's isolation and uses the isolated parameter or
-    /// `self`. One that uses nothing of the actor, or only a copy made by a capture list, goes to
-    /// the pool, and so does one that is written outside. `Task.immediate` runs to its first
-    /// suspension on the spot. Awaits between actors of one loop stay on it. A continuation that is
-    /// resumed after its task was suspended passes through the pool, which the world redirects to
-    /// the loop unless `escapes` is `.failRun`. Task groups (their `addTask`, and the wait at their
-    /// end even when they are empty), `async let`, `for await` over an `AsyncStream`, `Task.value`
-    /// and `Task.yield` all pass through the pool, whatever the caller's isolation, and end the
-    /// run.
     public func start<Target: Actor>(
         _ actor: Target, _ operation: @escaping @Sendable (isolated Target) async -> Void
     ) {
         post {
             actor.assumeIsolated { isolated in
-                _ = Task {
+                _ = self.spawn {
                     _ = isolated
                     await operation(isolated)
                 }
@@ -102,7 +91,8 @@ public final class SimulatedLoop: NodeLoop, CustomStringConvertible, @unchecked 
 
     public func enqueue(_ job: consuming ExecutorJob) {
         world.requireThread()
-        adopt(UnownedJob(job))
+        let job = UnownedJob(job)
+        if isAlive, !jobs.takesBack(job) { adopt(job) }
     }
 
     public func isIsolatingCurrentContext() -> Bool? {
@@ -151,7 +141,7 @@ public final class SimulatedLoop: NodeLoop, CustomStringConvertible, @unchecked 
         switch work.popFirst() {
         case .job(let job)?:
             world.record(.job, subject: identifier)
-            job.runSynchronously(on: asUnownedSerialExecutor())
+            jobs.run(job, on: asUnownedSerialExecutor(), asUnownedTaskExecutor())
         case .action(let kind, let action)?:
             world.record(kind, subject: identifier)
             action()

@@ -36,9 +36,6 @@ public enum EscapePolicy: Hashable, Sendable {
     /// The runtime sends every one of them by way of the pool; code of ours waits with
     /// `NodeLoop.suspend` instead.
     case failRunButContinuations
-    /// It runs on the loop of its process, in the world's order. For dependencies that use task
-    /// groups and streams; their interleavings in production are not explored.
-    case runOnLoop
 }
 
 /// The world's constants. The defaults are one region's local network and a disk with a cache.

@@ -80,7 +80,6 @@ extension World {
             switch parameters.escapes {
             case .failRun: false
             case .failRunButContinuations: escape.pointee.isContinuation
-            case .runOnLoop: true
             }
         if isAllowed, escape.pointee.kind == CSwiftEscapeGlobal, let loop = currentLoop,
             let job = escape.pointee.job

@@ -344,9 +344,10 @@ final class SimulatedNode: @unchecked Sendable {
         if let keyringStore {
             try? vault.fetchKeys(from: keyringStore.keyrings, stores: true, random: random)
         }
-        let shelf = BackupShelf(archive, configuration, vault, random: random, now: now)
+        let founder = RestoringNode(configuration, vault)
+        let shelf = BackupShelf(archive, founder, random: random, now: now)
         var state = try RestoredState(
-            configuration, from: shelf.plan(to: point), into: store, vault, random: random)
+            founder, from: shelf.plan(to: point), into: store, random: random)
         try state.restore(scratch: .openInMemory()) { _, _ in }
         try state.finish()
         for one in try store.appliedStates() { promises.checkpointed([one.group: one.index]) }

@@ -85,7 +85,7 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
             objects: self, cluster: configuration.backup.cluster, sealer: vault.keys,
             random: incarnation.random)
         var found: [String] = []
-        for group in configuration.ownGroups(in: ShardLayout(topology)) {
+        for group in configuration.plan.ownGroups(in: ShardLayout(topology)) {
             let archive = ShardArchive(group: group, store: store)
             for (history, head) in try archive.heads() {
                 let log = try archive.coverage(of: history)
@@ -136,8 +136,9 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     ) throws -> (store: StateStore, groups: [GroupID]) {
         let (copy, store) = (try Copy(of: node, self), try StateStore.openInMemory())
         var state = try RestoredState(
-            copy.configuration, from: copy.shelf.plan(to: point, from: backup), into: store,
-            copy.vault, random: copy.random)
+            RestoringNode(copy.configuration, copy.vault),
+            from: copy.shelf.plan(to: point, from: backup), into: store,
+            random: copy.random)
         try state.restore(scratch: .openInMemory()) { _, _ in }
         return (store, state.groups)
     }
@@ -158,7 +159,8 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
             configuration.plan = .alone(
                 name: "copy", region: "eu", jurisdiction: configuration.jurisdiction)
             let later = incarnation.loop.wallTime.advanced(byMilliseconds: CivilDay.milliseconds)
-            shelf = BackupShelf(archive, configuration, vault, random: random, now: later)
+            shelf = BackupShelf(
+                archive, RestoringNode(configuration, vault), random: random, now: later)
         }
     }
 
