@@ -1,4 +1,4 @@
-# What a developer does with this repository. `make` lists it.
+# What a developer does with this repository. `make` lists the main targets.
 #
 #   SUNNY_SCRATCH  where built things are kept (default .build); a folder outside the clone keeps
 #                  the dependencies, which cost minutes, between clones
@@ -12,7 +12,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 .PHONY: help setup build install package image demo test wasm model mutants fuzz upgrade lint \
-  format bench chaos chaos-all chaos-figures chaos-mixed clean web web-lint
+  format bench chaos chaos-all chaos-figures chaos-mixed clean web web-lint help-all
 
 SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
@@ -67,8 +67,15 @@ LONG_REQUIREMENTS := Tests/Clients/requirements-long.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
 
-help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+list = awk -F ':.* $(1) ' '/^[a-z-]+:.* $(1) / { printf "%-16s %s\n", $$1, $$2 }' Makefile
+
+# Two marks stand before the text of a target for every day, and three before that of any other.
+help:
+	@$(call list,##)
+	@printf '\nmake help-all lists the other targets too.\n'
+
+help-all:
+	@$(call list,###?)
 
 # Programs that sell by Stripe, each with the SDK that it asks for.
 FIRST_SHOP := $(SUNNY_VENV)/shops/djstripe/installed.txt
@@ -77,7 +84,7 @@ LONG_SHOPS := $(foreach shop,billing_e2e pretix tryton,$(SUNNY_VENV)/shops/$(sho
 # The part of `setup` that `make test` needs.
 PYTHON := $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe
 
-setup: $(PYTHON) $(SUNNY_VENV)/installed-long.txt ## Install what is missing, by apt and pip.
+setup: $(PYTHON) $(SUNNY_VENV)/installed-long.txt ### Install what is missing, by apt and pip.
 
 # Installs those of the packages that are missing. Looked at each time, as it costs nothing.
 install = missing=$$(for package in $(1); do \
@@ -140,7 +147,7 @@ $(BUILD_INFO): VERSION
 	  SWIFT "$$swift" >$@.new
 	@if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
-web: build-packages ## Bundle the scripts and styles of the pages, for the program to contain.
+web: build-packages ### Bundle the scripts and styles of the pages, for the program to contain.
 	@Sources/Web/build
 
 build: web $(BUILD_INFO) ## Build the optimized programs.
@@ -158,10 +165,10 @@ install: ## Install the built binary, its manual, completions and examples.
 	@test -x "$(BINARY)" || { echo "build it first: make build"; exit 1; }
 	Packaging/install "$(BINARY)" "$(DESTDIR)" "$(PREFIX)"
 
-package: build ## Make a Debian package, in the folder of built things.
+package: build ### Make a Debian package, in the folder of built things.
 	Packaging/deb "$(BINARY)" "$(abspath $(SUNNY_SCRATCH))/package"
 
-image: build ## Make the container image sunny, in root's store of buildah.
+image: build ### Make the container image sunny, in root's store of buildah.
 	$(AS_ROOT) Packaging/image "$(BINARY)" sunny
 
 # The lake's engine alone; `setup` installs it too.
@@ -190,7 +197,7 @@ demo: ## Run three regions with a sample business on this machine, to try out.
 
 # It needs no running demo: the scenario has a simulated cluster of its own.
 .PHONY: demo-chaos
-demo-chaos: web $(BUILD_INFO) ## Play a chaos scenario with the demo's build: ARGS names another.
+demo-chaos: web $(BUILD_INFO) ### Play a chaos scenario with the demo's build: ARGS names another.
 	@[ -x "$(QUICK)/sunny-lab" ] || echo "The first build of sunny-lab takes minutes."
 	@$(SWIFT_BUILD) $(QUICK_FLAGS)
 	@"$(QUICK)/sunny" chaos run $(or $(ARGS),leader-killed)
@@ -211,7 +218,7 @@ test: system ## Check the format, build everything, run the first tier of tests,
 	@python3 Tests/run.py "$(BUILT)" --tier first
 
 .PHONY: budget
-budget: build-setup ## Record the work of a payment, to which `test` holds it.
+budget: build-setup ### Record the work of a payment, to which `test` holds it.
 	@$(MAKE) -s build-tests
 	@SUNNY_RECORD=1 python3 Tests/run.py "$(BUILT)" --only PaymentBudgetTests
 
@@ -219,7 +226,7 @@ budget: build-setup ## Record the work of a payment, to which `test` holds it.
 test-long: system ## Run the tests that are marked long.
 	@python3 Tests/run.py "$(BUILT)" --tier long
 
-test-tiers: ## Fail if a test was in neither the last `test` nor the last `test-long`.
+test-tiers: ### Fail if a test was in neither the last `test` nor the last `test-long`.
 	@python3 Tests/tiers.py "$(abspath $(SUNNY_SCRATCH))/tiers"
 
 # The parts that Tests/run.py calls.
@@ -246,12 +253,12 @@ COVERAGE ?= $(SUNNY_SCRATCH)/coverage
 COUNTED := $(abspath $(COVERAGE))
 
 .PHONY: coverage coverage-report
-coverage: test-long-setup ## Run every test with counters, and say which lines have run.
+coverage: test-long-setup ### Run every test with counters, and say which lines have run.
 	SUNNY_COVERAGE=1 $(MAKE) build-tests SUNNY_SCRATCH="$(COUNTED)"
 	@status=0; python3 Tests/run.py "$(COUNTED)/release" --profiles "$(COUNTED)/profiles" \
 	  || status=$$?; $(MAKE) -s coverage-report; exit $$status
 
-coverage-report: ## Say it again, from the counts of the last run.
+coverage-report: ### Say it again, from the counts of the last run.
 	@python3 Tests/line_coverage.py "$(COUNTED)/release" "$(COUNTED)/profiles" "$(COUNTED)"
 
 # Payments without an operating system: the golden vectors, replayed by Node.js.
@@ -259,29 +266,29 @@ SUNNY_TILL := $(abspath $(SUNNY_SCRATCH))/till
 WASM := $(SUNNY_TILL)/wasm
 
 .PHONY: till till-library till-hour
-till-library: build-packages ## Build the library of offline devices, for browsers and Node.js.
+till-library: build-packages ### Build the library of offline devices, for browsers and Node.js.
 	@echo "Building $(SUNNY_TILL)/sunny-till.js. The first time takes a minute."
 	@Till/build "$(SUNNY_TILL)"
 
-till: till-library ## Serve the example till for a running demo: ARGS="--key sk_test_…".
+till: till-library ### Serve the example till for a running demo: ARGS="--key sk_test_…".
 	@python3 Till/example/shop.py "$(SUNNY_TILL)" $(ARGS)
 
-till-hour: build setup browser ## Sell offline for a real hour, and upload during a release.
+till-hour: build setup browser ### Sell offline for a real hour, and upload during a release.
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_REAL_HOUR=1 $(PYTEST) -s test_till_hour.py
 
-wasm: system till-library ## Compile Payments to WebAssembly, and replay the golden vectors in it.
+wasm: system till-library ### Compile Payments to WebAssembly, and replay the golden vectors in it.
 	Till/engine/build "$(WASM)" payments Tests/WebAssembly/Exports.swift -Onone
-	node Tests/WebAssembly/run.mjs "$(WASM)/payments.wasm" Tests/PaymentsTests/Golden/vectors.txt
+	node Tests/WebAssembly/run.mjs "$(WASM)/payments.wasm" Tests/Core/PaymentsTests/Golden/vectors.txt
 
 # The explorers of the tests with larger bounds; FUZZ mutations for each message handler.
 FUZZ ?= 2000000
 
-model: system-long ## Explore every order of events, within larger bounds, and print the states.
+model: system-long ### Explore every order of events, within larger bounds, and print the states.
 	Tests/Models/run
 	SUNNY_MODEL=1 $(SWIFT) test $(SWIFT_FLAGS) $(TEST_FLAGS) --no-parallel \
 	  --filter 'Explorer|Model'
 
-mutants: build-packages ## Plant known bugs in a copy of the sources, and see that each is found.
+mutants: build-packages ### Plant known bugs in a copy of the sources, and see that each is found.
 	$(FAST_HEAP) $(COMPILERS) python3 Tests/Mutants/run.py --flags="$(BUILD_FLAGS)" \
 	  --scratch "$(abspath $(SUNNY_SCRATCH))/mutants" $(ARGS)
 
@@ -302,15 +309,15 @@ chaos: build ## Play the chaos scenarios in virtual time, five by proxy and two 
 	$(PLAY) $(PROXIED) --backend proxy $(ARGS)
 	$(AS_ROOT) $(PLAY) $(HOSTED) --backend host $(ARGS)
 
-chaos-all: build ## Play every chaos scenario on every back-end that has its faults.
+chaos-all: build ### Play every chaos scenario on every back-end that has its faults.
 	"$(BINARY)" chaos run --all $(ARGS)
 	$(PLAY) --all --backend proxy $(ARGS)
 	$(AS_ROOT) $(PLAY) --all --backend host $(ARGS)
 
-chaos-figures: build ## Measure times of recovery, and the availability of a year, in virtual time.
+chaos-figures: build ### Measure times of recovery, and the availability of a year, in virtual time.
 	@python3 Chaos/figures.py "$(BINARY)" $(ARGS)
 
-fuzz: ## Mutate messages, FUZZ times for each handler.
+fuzz: ### Mutate messages, FUZZ times for each handler.
 	SUNNY_FUZZ_COUNT=$(FUZZ) $(SWIFT) test $(SWIFT_FLAGS) $(TEST_FLAGS) --filter Fuzz
 
 # Releases are built from this repository's history. RELEASE takes a number or a commit.
@@ -343,15 +350,15 @@ $(LAST_QUICK):
 	mv "$(@D)/build/debug/sunny" "$@" && rm -rf "$(@D)/build"
 
 .PHONY: last-release test-upgrade
-last-release: $(LAST_QUICK) ## Build the last release quickly, for `test-upgrade`.
+last-release: $(LAST_QUICK) ### Build the last release quickly, for `test-upgrade`.
 
-test-upgrade: ## After `test`: upgrade from the last release under payments, if that is built.
+test-upgrade: ### After `test`: upgrade from the last release under payments, if that is built.
 	@if [ -x "$(LAST_QUICK)" ]; then cd Tests/Clients \
 	  && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$(LAST_QUICK)" $(PYTEST) \
 	    test_upgrade.py::test_nodes_of_a_release_are_replaced_one_at_a_time; \
 	else echo "NOT TESTED: the upgrade from $(LAST_RELEASE), which make last-release builds"; fi
 
-upgrade: $(RELEASES)/$(OLD)/sunny build setup ## Upgrade from RELEASE under payments, and go back.
+upgrade: $(RELEASES)/$(OLD)/sunny build setup ### Upgrade from RELEASE under payments, and go back.
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" \
 	  $(PYTEST) test_upgrade.py test_rolling_upgrade.py \
 	  $(if $(filter $(call commit_of,0.2.0),$(OLD)),test_releases.py) \
@@ -362,7 +369,7 @@ upgrade: $(RELEASES)/$(OLD)/sunny build setup ## Upgrade from RELEASE under paym
 	    test_processor_books.py::test_a_batch_that_the_release_has_begun_is_booked_once)
 
 .PHONY: growth
-growth: $(RELEASES)/$(LAST_RELEASE)/sunny build setup ## Grow the last release's cluster; run 24 nodes.
+growth: $(RELEASES)/$(LAST_RELEASE)/sunny build setup ### Grow the last release's cluster; run 24 nodes.
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" $(PYTEST) test_growth.py
 
 KUBERNETES := $(abspath $(SUNNY_VENV))/kubernetes
@@ -371,12 +378,12 @@ KUBERNETES := $(abspath $(SUNNY_VENV))/kubernetes
 kubernetes-tools: setup
 	@Tests/Kubernetes/tools "$(KUBERNETES)"
 
-test-kubernetes: kubernetes-tools $(RELEASES)/$(LAST_RELEASE)/sunny build ## Run the chart in a real Kubernetes.
+test-kubernetes: kubernetes-tools $(RELEASES)/$(LAST_RELEASE)/sunny build ### Run the chart in a real Kubernetes.
 	cd Tests/Kubernetes && $(AS_ROOT) env PATH="$(KUBERNETES)/bin:$$PATH:/usr/sbin" \
 	  SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$(RELEASES)/$(LAST_RELEASE)/sunny" \
 	  python3 sandbox.py "$(abspath $(SUNNY_SCRATCH))/kubernetes" $(PYTEST) -vv -s -x $(ARGS)
 
-chaos-mixed: $(RELEASES)/$(LAST_RELEASE)/sunny build ## Play scenarios on this and the last release.
+chaos-mixed: $(RELEASES)/$(LAST_RELEASE)/sunny build ### Play scenarios on this and the last release.
 	$(PLAY) $(PROXIED) lost-disk-rejoin all-nodes-killed --backend proxy --old-release "$<" $(ARGS)
 
 RUFF = "$(SUNNY_VENV)/bin/ruff"
@@ -394,118 +401,17 @@ format: $(PYTHON) ## Format the sources.
 	swift format format --in-place --parallel --recursive $(SOURCES)
 	$(RUFF) format --quiet
 
-# The second program encodes and decodes the messages of the first with pyiso8583.
-bench: build setup ## Measure this machine.
-	@"$(BINARY)" bench $(ARGS)
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
+bench: bench-machine ## Measure this machine; `make -C Benchmarks` lists the other benchmarks.
 
-.PHONY: bench-payments bench-allocations
-.PHONY: bench-statements
-.PHONY: bench-settlement bench-operations bench-search bench-console bench-operator-console
-bench-payments: build ## Measure clusters beside etcd, PostgreSQL and a bare echo.
+bench-%:
+	@$(MAKE) --no-print-directory -C Benchmarks $*
+
+.PHONY: rivals
+rivals:
 	@type -P etcd pgbench >/dev/null || { $(call install,$(RIVALS)); }
-	@"$(BINARY)" bench payments $(ARGS)
-
-bench-allocations: build setup ## Count the allocations of a payment, and name their sources.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_allocations.py
-
-bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_settlement.py $(ARGS)
-
-bench-statements: build setup ## Measure how a bank's statement of 500,000 entries is read.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_statements.py $(ARGS)
-
-bench-operations: build setup ## Measure the cost of telemetry and backups, and a restore.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_operations.py $(ARGS)
-
-.PHONY: bench-snapshot
-bench-snapshot: build setup ## Measure a snapshot of 17 GiB under payments, with an interruption.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_snapshot.py $(ARGS)
-
-.PHONY: bench-restore
-bench-restore: build setup ## Measure a restore of a million payments, up to the first new one.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_restore.py $(ARGS)
-
-.PHONY: bench-filings
-bench-filings: build setup ## Measure the time and memory of a CESOP report.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_filings.py $(ARGS)
-
-bench-search: build setup ## Measure lists and searches of a million payments.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_search.py $(ARGS)
-
-.PHONY: bench-lake
-bench-lake: build setup ## Measure the export's cost, and charts over ten million payments.
-	@cd Tests/Clients && for script in bench_lake_*.py; do \
-	  SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" $$script; done
-
-.PHONY: bench-bandwidth
-bench-bandwidth: build setup browser ## Measure a list's sizes, and payments at 50 kbit/s with loss.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_bandwidth.py $(ARGS)
-
-.PHONY: bench-routes
-bench-routes: build setup ## Measure the outage after the links' owner loses its route.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_routes.py $(ARGS)
-
-.PHONY: bench-waiting
-bench-waiting: build setup ## Measure a node while a million payments wait for their payers.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_waiting.py $(ARGS)
-
-.PHONY: bench-due
-bench-due: build setup ## Measure 100,000 records that are due at one moment, beside payments.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_due.py $(ARGS)
-
-.PHONY: bench-cards
-bench-cards: build setup ## Measure the import and the export of a million cards, beside payments.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_cards.py $(ARGS)
-
-.PHONY: bench-move
-bench-move: build setup ## Measure the copy of 100,000 customers from the simulated Stripe.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_move.py $(ARGS)
-
-.PHONY: bench-firewall
-bench-firewall: build setup ## Measure the firewall's cost, its errors, and payments beside floods.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_firewall.py $(ARGS)
-	@$(if $(ARGS),,"$(BINARY)" simulate reputation)
-
-.PHONY: bench-edge
-bench-edge: build setup browser ## Measure a first payment from 150 ms away, with and without an edge.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_edge.py $(ARGS)
-
-.PHONY: bench-till
-bench-till: build setup ## Measure full queues of offline payments, in a till and in the gateway.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_till.py
-
-.PHONY: bench-card-ranges
-bench-card-ranges: build setup ## Measure a pack of three million card ranges.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_card_ranges.py $(ARGS)
-
-bench-console: build setup browser ## Measure the first view and a live view of a merchant.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_console.py $(ARGS)
-
-bench-operator-console: build setup browser ## Measure the cost of a live view of the cluster.
-	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
-	  bench_operator_console.py $(ARGS)
 
 .PHONY: screenshots
-screenshots: build setup browser ## Take the pictures of the README from a demo.
+screenshots: build setup browser ### Take the pictures of the README from a demo.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  screenshots.py ../../docs/images
 

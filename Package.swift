@@ -69,18 +69,18 @@ let counters: SwiftSetting = .unsafeFlags([
     "-profile-generate", "-profile-coverage-mapping", "-Xllvm", "-runtime-counter-relocation",
 ])
 
-/// The targets that stand below the next one.
-var lower: Set<String> = []
+/// The layer of each target that stands below the next one.
+var layers: [String: String] = [:]
 
 /// The targets of a folder of `Sources`.
 @MainActor
 func layer(_ folder: String, _ targets: [Target]) -> [Target] {
     for target in targets {
-        for case .byNameItem(let name, _) in target.dependencies where !lower.contains(name) {
+        for case .byNameItem(let name, _) in target.dependencies where layers[name] == nil {
             fatalError("\(folder)/\(target.name) may not import \(name)")
         }
         target.path = "Sources/\(folder)/\(target.name)"
-        lower.insert(target.name)
+        layers[target.name] = folder
         if counted.contains(folder), let settings = target.swiftSettings {
             target.swiftSettings = settings + [counters]
             target.linkerSettings =
@@ -91,12 +91,15 @@ func layer(_ folder: String, _ targets: [Target]) -> [Target] {
 }
 
 /// Optimizing a test takes longer than running it, unless its own code explores or fuzzes.
+@MainActor
 func tests(
     of name: String, _ dependencies: [Target.Dependency] = [], excluding files: [String] = [],
     optimized: Bool = false
 ) -> Target {
-    .testTarget(
-        name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies, exclude: files,
+    guard let layer = layers[name] else { fatalError("no layer has a target \(name) to test") }
+    return .testTarget(
+        name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies,
+        path: "Tests/\(layer)/\(name)Tests", exclude: files,
         swiftSettings: optimized ? strict : unoptimized)
 }
 
@@ -131,6 +134,7 @@ let core = layer(
         .target(name: "CChecksum"),
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
+        room("Records", ["Payments", "Primitives"]),
         room("Billing", ["Payments", "Primitives"]),
         room("WebWire"),
         room("Connectors", ["Payments", "Primitives", "WebWire"]),
@@ -307,6 +311,13 @@ let server = layer(
                 "Archive", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "Law",
                 "Links", "Packs", "Payments", "Primitives", "Risk", "StateStore", "Topology",
                 "Vault",
+            ]),
+        room(
+            "Recovery",
+            [
+                "Archive", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "Journal",
+                "Keyring", "Lifecycle", "Links", "Packs", "Payments", "Primitives", "Raft",
+                "Records", "Risk", "StateStore", "Topology", "Vault",
             ]),
         room(
             "StoredCards",

@@ -61,7 +61,7 @@ def sources(samples: bytes) -> Counter[str]:
 def main() -> None:
     with tempfile.TemporaryDirectory() as place:
         library, samples = Path(place, "allocations.so"), Path(place, "samples")
-        source = Path(__file__).parent / "support" / "allocations.c"
+        source = Path(__file__).with_name("allocations.c")
         flags = ["-shared", "-fPIC", f"-DSAMPLE={SAMPLE}", f"-DDEPTH={DEPTH}"]
         subprocess.run(["cc", *flags, "-o", library, source], check=True)
         samples.touch()

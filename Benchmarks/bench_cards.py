@@ -17,11 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from bench_settlement import measure
+from support.card_files import Shop, exports_on
 from support.cards import BRANDS
 from support.demo import Demo, run
 from support.money import operate
 from support.openpgp import Gpg, stripe_cards
-from test_card_files import Shop, exports_on
 
 LETTERS = string.digits + string.ascii_uppercase + string.ascii_lowercase
 WAIT_SECONDS_MAX = 7200

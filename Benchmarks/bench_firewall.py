@@ -4,13 +4,11 @@ make bench-firewall ARGS="cost --baseline /usr/bin/sunny"
 """
 
 import argparse
-import asyncio
 import base64
 import itertools
 import multiprocessing
 import os
 import random
-import re
 import resource
 import socket
 import statistics
@@ -23,41 +21,12 @@ from multiprocessing.sharedctypes import Synchronized
 from pathlib import Path
 
 from bench_operations import keys_of, processor_seconds
-from bench_settlement import BODY
+from support.paced_requests import BODY, exchange, payment
 from support.site import Site, must, running_site
 from support.traffic import CLASSES, GuardedNode, Sample, addresses, attacks, ordinary
 from support.waiting import eventually
 
 PAYMENT_RATE, FLOOD_RATE, SLOW_COUNT = 200, 3000, 10_000
-
-
-def payment(key: str) -> bytes:
-    return (
-        f"POST /v1/payment_intents HTTP/1.1\r\nHost: shop\r\nAuthorization: Bearer {key}\r\n"
-        f"X-Forwarded-For: 203.0.113.1\r\nContent-Length: {len(BODY)}\r\n\r\n{BODY}"
-    ).encode()
-
-
-def exchange(port: int, plan: Iterator[tuple[float, bytes]], status: bytes) -> list[float]:
-    """Sends each request at its time, over 32 connections, and returns the times from then on."""
-    seconds: list[float] = []
-
-    async def connection() -> None:
-        reader, writer = await asyncio.open_connection("127.0.0.1", port)
-        for due, request in plan:
-            await asyncio.sleep(due - time.monotonic())
-            writer.write(request)
-            head = await reader.readuntil(b"\r\n\r\n")
-            body = await reader.readexactly(int(re.findall(rb"(?i)content-length: (\d+)", head)[0]))
-            assert head.startswith(b"HTTP/1.1 " + status), body
-            seconds.append(time.monotonic() - due)
-        writer.close()
-
-    async def together() -> None:
-        await asyncio.gather(*(connection() for _ in range(32)))
-
-    asyncio.run(together())
-    return seconds
 
 
 def cost(folder: Path, baseline: str | None, scale: float) -> None:

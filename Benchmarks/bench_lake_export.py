@@ -13,9 +13,9 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from bench_firewall import exchange, payment
 from bench_operations import keys_of
 from support.demo import binary
+from support.paced_requests import exchange, payment
 from support.site import THREE, SiteCluster, must, running_site
 from support.waiting import eventually
 

@@ -20,7 +20,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from bench_operations import keys_of
-from bench_settlement import BODY
+from support.paced_requests import BODY
 from support.site import Site, SiteCluster, must, running_site
 from support.waiting import eventually
 

@@ -20,8 +20,8 @@ from urllib.parse import urlsplit
 
 from support.demo import Demo, binary, run
 from support.money import Merchant, operate
+from support.paced_requests import BODY
 
-BODY = "amount=1099&currency=usd&payment_method=pm_card_visa&confirm=true"
 RATE = 100
 
 

@@ -24,9 +24,10 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from bench_settlement import BODY, RATE
+from bench_settlement import RATE
 from support.demo import run
 from support.made_cluster import MadeCluster
+from support.paced_requests import BODY
 from support.site import must
 
 LEADER, LEARNER = "eu-1", "eu-2"

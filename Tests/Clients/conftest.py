@@ -22,6 +22,7 @@ from playwright.sync_api import Browser
 from support.browser import running_browser
 from support.cards import find_card_numbers
 from support.demo import Demo
+from support.paths import CLIENTS
 from support.processor_time import ProcessorTime
 from support.site import Site, running_site
 from support.tiers import Tier
@@ -74,7 +75,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--records", type=Path, help="a folder for the names of the tests")
 
 
+def with_part(argument: str) -> str:
+    """Completes `test_refunds.py::test_a` to `integrate/test_refunds.py::test_a`."""
+    name = argument.partition("::")[0]
+    parts = [it.parent for it in CLIENTS.glob("*/test_*.py") if it.name == name]
+    return f"{parts[0]}/{argument}" if parts else argument
+
+
 def pytest_configure(config: pytest.Config) -> None:
+    config.args = [with_part(it) for it in config.args]
     config.pluginmanager.register(Tier(config))
     config.pluginmanager.register(ProcessorTime())
     # By default the collector walks the SDKs' million objects too often.
@@ -89,7 +98,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     places = {f"test_{name}": place for place, name in enumerate(LONGEST)}
-    items.sort(key=lambda item: places.get(item.path.stem, len(places)))
+    items.sort(key=lambda item: (places.get(item.path.stem, len(places)), item.path.name))
 
 
 @pytest.hookimpl(wrapper=True)

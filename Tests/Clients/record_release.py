@@ -17,8 +17,8 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-import test_openapi as tour
 import yaml
+from support import api_tour
 from support.apps import App
 from support.console import join
 from support.demo import run
@@ -26,30 +26,32 @@ from support.hooks import hook_server
 from support.logos import png, set_logo, upload
 from support.money import Merchant, advance, breaks, operate
 from support.odd_provider import odd_provider
+from support.openapi import PAY, SERVED, Caller, sale
+from support.paths import ROOT
 from support.processors import ACCOUNTS, ProcessorDemo
+from support.sanctions import VORTAN, ofac_files
+from support.settlement import Clerk
 from support.shown_ids import COLLECTIONS
+from support.single_sign_on import terms
 from support.site import must
 from support.state_file import stored_rows
 from support.stripe_account import StripeAccount
 from support.waiting import eventually
-from test_sanctions import VORTAN, ofac_files
-from test_settlement import Clerk
-from test_single_sign_on import terms
 
 
-def use_api(call: tour.Caller) -> None:
+def use_api(call: Caller) -> None:
     for part in (
         *("charges", "setups", "money", "catalog", "billing_terms", "subscriptions", "invoices"),
         *("checkout", "radar", "browser", "privacy", "devices"),
     ):
-        getattr(tour, f"use_{part}")(call)
+        getattr(api_tour, f"use_{part}")(call)
     call("POST /v1/offline_settings", limits={"usd": {"max_amount": 5000, "max_sum": 90000}})
-    call("POST /v1/refunds", payment_intent=call(tour.PAY, **tour.sale())["id"], amount=50)
-    call(tour.PAY, **tour.sale(capture_method="manual"))
+    call("POST /v1/refunds", payment_intent=call(PAY, **sale())["id"], amount=50)
+    call(PAY, **sale(capture_method="manual"))
     waiting = {"payment_method": "pm_card_threeDSecure2Required", "return_url": "https://shop.test"}
     call("POST /v1/setup_intents", confirm=True, **waiting)
     call("POST /v1/radar/rules", rule="Review if ::watch:: = 'yes'")
-    call(tour.PAY, **tour.sale(metadata={"watch": "yes"}))
+    call(PAY, **sale(metadata={"watch": "yes"}))
     listed = call("POST /v1/radar/value_lists", alias="near", name="Near", item_type="country")
     call("POST /v1/radar/value_list_items", value_list=listed["id"], value="CH")
 
@@ -95,7 +97,7 @@ def write_off_a_break(demo: ProcessorDemo) -> None:
     demo.restart_acquirer()
 
 
-def move_in(demo: ProcessorDemo, call: tour.Caller) -> None:
+def move_in(demo: ProcessorDemo, call: Caller) -> None:
     stripe = demo.processor("stripe")
     there = StripeAccount(stripe.base, ACCOUNTS["stripe"]["api_key"])
     there.subscribe()
@@ -117,7 +119,7 @@ def answers(demo: ProcessorDemo, merchant: str, ids: set[str]) -> dict[str, Any]
 
 
 def missing_kinds(folder: Path) -> list[str]:
-    source = Path(__file__).parents[2] / "Sources/Core/Payments/Records/RecordKind.swift"
+    source = ROOT / "Sources/Core/Payments/Records/RecordKind.swift"
     with closing(sqlite3.connect(folder / "eu-1/state.sqlite")) as state:
         stored = {row.kind for row in stored_rows(state)}
     missing, number = [], 0
@@ -136,15 +138,15 @@ def record(place: Path, archive: Path) -> None:
     settings = json.loads(file.read_text())
     file.write_text(json.dumps(settings | {"backup_folder": "backups"}))
     (demo.folder / "backups").mkdir()
-    merchant, call = settings["keys"]["merchant"], tour.Caller(demo)
+    merchant, call = settings["keys"]["merchant"], Caller(demo)
     try:
-        tour.SERVED.update(yaml.load(demo.start().get("/openapi.yaml").body, yaml.CSafeLoader))
+        SERVED.update(yaml.load(demo.start().get("/openapi.yaml").body, yaml.CSafeLoader))
         eventually(lambda: call("GET /v1/account")["created"])
         use_commands(demo, merchant, place)
         use_console(demo, merchant)
         with hook_server() as hooks:
             call("POST /v1/webhook_endpoints", url=hooks.url, enabled_events=["customer.created"])
-            call(tour.PAY, **tour.sale())
+            call(PAY, **sale())
             advance(demo, 1)
             # A restore needs both this backup and the log after it.
             eventually(lambda: operate(demo, "backup", "create"))

@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 from support import cards
 from support.browser import running_browser, visitor
 from support.lake_engines import DUCKDB
-from test_sample_demo import SampleDemo, new_tab, press
+from support.sample_demo import SampleDemo, new_tab, press
 
 WINDOW = {"width": 1280, "height": 860}
 # The repository keeps every version of a picture.

@@ -15,7 +15,7 @@ from sandbox import run
 from support.bucket import REGION, bucket_server
 from support.demo import binary
 from support.waiting import eventually
-from test_web_identity import ROLE, TokenService
+from support.web_identity import ROLE, TokenService
 
 ZONES = ["zone-1", "zone-2", "zone-3"]
 BLUE = dict(zip(["eu-1", "eu-2", "eu-3"], ZONES, strict=True))

@@ -25,17 +25,17 @@ GATEWAY_ROOM = "Simulator"
 # Other parts of the runner: the explorers of the tests, and their worlds. A file with
 # tests in it is left out.
 EXPLORERS = [
-    "Tests/RaftTests/Model*.swift",
-    "Tests/RaftTests/ScriptText.swift",
-    "Tests/LivenessTests/Explored*.swift",
-    "Tests/LivenessTests/World*.swift",
+    "Tests/Core/RaftTests/Model*.swift",
+    "Tests/Core/RaftTests/ScriptText.swift",
+    "Tests/Core/LivenessTests/Explored*.swift",
+    "Tests/Core/LivenessTests/World*.swift",
 ]
 
 # The same for the gateway's runner, and the rooms that it imports.
 GATEWAY_EXPLORERS = [
-    "Tests/PaymentsTests/PayerExplorer.swift",
-    "Tests/PaymentsTests/PayerWalk.swift",
-    "Tests/PaymentsTests/WaitAudit.swift",
+    "Tests/Core/PaymentsTests/PayerExplorer.swift",
+    "Tests/Core/PaymentsTests/PayerWalk.swift",
+    "Tests/Core/PaymentsTests/WaitAudit.swift",
 ]
 GATEWAY_IMPORTS = ["Primitives", "Payments", "Connectors", "Clearing", "Chaos", GATEWAY_ROOM]
 

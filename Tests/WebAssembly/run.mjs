@@ -2,7 +2,7 @@
 //
 //   node Tests/WebAssembly/run.mjs payments.wasm vectors.txt
 //
-// The lines of the vectors are explained in Tests/PaymentsTests/GoldenVectors.swift, the exports in
+// The lines of the vectors are explained in Tests/Core/PaymentsTests/GoldenVectors.swift, the exports in
 // Exports.swift.
 
 import { readFileSync } from "node:fs";

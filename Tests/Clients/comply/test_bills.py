@@ -12,10 +12,10 @@ from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 from packageurl import PackageURL
 from support.demo import binary
+from support.paths import ROOT
 
 pytestmark = pytest.mark.long
 
-ROOT = Path(__file__).resolve().parents[2]
 BILLS = ROOT / "Packaging/bills.py"
 
 # How swift-crypto, OpenSSL, PKCS #11, JOSE and NIO name algorithms, used here or not.

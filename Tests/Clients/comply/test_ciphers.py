@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support import demo
+from support.paths import CLIENTS
 
 RESULTS = [
     hashlib.sha256(b"abc").hexdigest(),
@@ -18,7 +19,7 @@ RESULTS = [
 
 def test_no_cipher_goes_past_the_configured_providers(tmp_path: Path) -> None:
     program, file = tmp_path / "ciphers", tmp_path / "openssl.cnf"
-    source = Path(__file__).parent / "support/ciphers.c"
+    source = CLIENTS / "support/ciphers.c"
     subprocess.run(["cc", "-Werror", "-o", program, source, "-lcrypto"], check=True)
 
     def run(*lines: str) -> list[str]:

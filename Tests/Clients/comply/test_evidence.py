@@ -25,11 +25,11 @@ from support.cluster import pay
 from support.console import Authenticator, Person, join
 from support.demo import START_SECONDS, Demo, run
 from support.operator_console import running_console
+from support.paths import ROOT
 from support.site import Site, SiteCluster, must, refused
 from support.vault import OperatedCluster, add_https, use_module
 from support.waiting import eventually
 
-ROOT = Path(__file__).parents[2]
 MARKUP = "<img src=x onerror=alert(1)> [a](b) Söhne & Co"
 TODAY = datetime.now(UTC).date()
 KINDS = ["pci-dss", "segmentation-test", "scope-review", "access-review", "incident-drill"]
@@ -138,9 +138,9 @@ def test_the_test_of_every_control_is_there() -> None:
     controls = must("compliance", "controls")
     gone = [(it["id"], test) for it in controls for test in it["tests"] if not is_a_test(test)]
     assert gone == [], "name their successors in Sources/CLI/Evidence/Controls"
-    assert not is_a_test("Tests/Clients/test_tls.py::test_gone")
-    assert not is_a_test("Tests/Clients/test_tls.py::curl")
-    assert not is_a_test("Tests/VaultTests/GoneTests.swift::fingerprints")
+    assert not is_a_test("Tests/Clients/operate/test_tls.py::test_gone")
+    assert not is_a_test("Tests/Clients/operate/test_tls.py::curl")
+    assert not is_a_test("Tests/System/VaultTests/GoneTests.swift::fingerprints")
 
 
 def test_every_control_is_mapped_and_has_its_basis() -> None:

@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from bench_filings import fill
 from lxml import etree
 from support.demo import Demo
+from support.filings import fill
 from support.money import Merchant, operate
 from support.site import must, refused
 from support.waiting import eventually

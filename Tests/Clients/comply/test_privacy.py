@@ -20,10 +20,10 @@ from support.demo import Demo
 from support.hooks import hook_server
 from support.money import PDF, Merchant, operate
 from support.privacy import Privacy
+from support.sanctions import VORTAN, create, decide, hits, install
 from support.site import Site, SiteCluster, must, refused
+from support.splits import client, movable_merchant
 from support.waiting import eventually
-from test_business_restore import client, movable_merchant
-from test_sanctions import VORTAN, create, decide, hits, install
 
 JOBS = "redaction_jobs"
 

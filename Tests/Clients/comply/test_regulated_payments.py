@@ -12,6 +12,7 @@ import stripe
 from playwright.sync_api import Browser, expect
 from support import checkout, sdk_parameters
 from support.browser import visitor
+from support.collection import Member
 from support.console import join
 from support.console_pages import DESK, Tab
 from support.customer import RETURN, act
@@ -20,7 +21,6 @@ from support.money import Merchant
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 from support.site import SiteCluster, must, running_site
 from support.waiting import eventually
-from test_collection import Member
 
 # In France a low fraud rate is declared for test mode. In Italy the brand decides the link.
 FRANCE = """

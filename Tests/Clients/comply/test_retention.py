@@ -10,46 +10,19 @@ from playwright.sync_api import expect
 from support.browser import inspect, running_browser, visitor
 from support.checkout import new_session, send_form
 from support.demo import Demo, address, run
+from support.jurisdictions import TwoJurisdictions
+from support.lake import export, present
 from support.money import PDF, Merchant, advance, operate
 from support.operator_console import running_console
+from support.processor_books import settle
 from support.processors import ProcessorDemo, running_demo
+from support.reports import BALANCE, rows_of
+from support.retention import HOLDS, RETENTION, age, keep, stop_files, swept
 from support.site import Site, SiteCluster, must, refused
+from support.uploads import download, upload
 from support.waiting import eventually
-from test_disputes import download, upload
-from test_jurisdictions import TwoJurisdictions
-from test_lake import export, present
-from test_processor_books import settle
-from test_reports import BALANCE, rows_of
 
-RETENTION, HOLDS = ("compliance", "retention"), ("compliance", "holds")
 USAGE = 64
-
-
-def swept(*asked: object) -> dict[str, Any]:
-    """The jurisdiction, once no pass is due."""
-
-    def at_rest() -> dict[str, Any] | None:
-        (found,) = must(*RETENTION, "show", *asked)["jurisdictions"]
-        return None if found["is_sweeping"] else found
-
-    return eventually(at_rest, within=60)
-
-
-def keep(cluster: SiteCluster, kind: str, days: int) -> dict[str, int]:
-    must(*RETENTION, "set", kind, days, "--yes", *cluster.asked)
-    return swept(*cluster.asked)["last_pass"]
-
-
-def age(*asked: object) -> None:
-    for _ in range(2):
-        must("clock", "advance", "300d", "--wait", 0, *asked)
-
-
-def stop_files(site: Site) -> None:
-    """Acquirer and bank would write a file for each day that passes."""
-    for process in site.processes:
-        process.kill()
-        process.wait()
 
 
 def funds(cluster: SiteCluster) -> int:

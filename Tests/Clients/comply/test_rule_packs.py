@@ -14,15 +14,16 @@ import pytest
 import stripe
 from playwright.sync_api import expect
 from support.browser import inspect, running_browser, visitor
+from support.live_cards import live_cluster
+from support.live_cards import pay as pay_live
 from support.operator_console import running_console
+from support.paths import ROOT
+from support.sanctions import SANCTIONS, VORTAN, create, hits, ofac_files
 from support.site import THREE, Site, SiteCluster, must, refused, running_site
 from support.waiting import eventually
-from test_card_ranges import live_cluster
-from test_card_ranges import pay as pay_live
-from test_sanctions import SANCTIONS, VORTAN, create, hits, ofac_files
 
 PACKS = ("compliance", "packs")
-MANUAL = (Path(__file__).parents[2] / "docs/reference/security/rule-packs.md").read_text()
+MANUAL = (ROOT / "docs/reference/security/rule-packs.md").read_text()
 EXAMPLE = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)[0]
 
 

@@ -1,58 +1,24 @@
 """A name on a sanctions list holds a merchant's payouts until an operator decides."""
 
 from pathlib import Path
-from typing import Any
 
 import pytest
 import stripe
 from playwright.sync_api import expect
 from support.browser import inspect, running_browser, visitor
 from support.operator_console import running_console
+from support.sanctions import ORVEK, SANCTIONS, VORTAN, create, decide, hits, install, ofac_files
 from support.site import THREE, Site, SiteCluster, must, refused
+from support.splits import movable_merchant
 from support.waiting import eventually
-from test_business_restore import movable_merchant
 
-SANCTIONS = ["compliance", "sanctions"]
 IBAN = "DE89370400440532013000"
-# Invented.
-VORTAN, ORVEK = '1,"VORTAN SHIPPING CORP.",-0- ', '2,"ORVEK, Talin","individual"'
-
-
-def ofac_files(folder: Path, *entries: str) -> list[Path]:
-    lines = "".join(f'{entry},"TEST"{8 * ",-0- "}\r\n' for entry in entries)
-    (folder / "sdn.csv").write_bytes(f"{lines}\x1a".encode())
-    (folder / "alt.csv").write_bytes(b'1,1,"aka","KELBRICK LINES",-0- \r\n\x1a')
-    return [folder / "sdn.csv", folder / "alt.csv"]
-
-
-def install(cluster: SiteCluster, *entries: str) -> None:
-    files, pack = ofac_files(cluster.folder, *entries), cluster.folder / "ofac.pack"
-    must(*SANCTIONS, "pack", *files, "--to", pack, "--operator", cluster.operator)
-    # A new cluster has its version after a moment.
-    eventually(lambda: '"sanctions"' in cluster.read("/admin/packs"))
-    must("packs", "install", pack, *cluster.asked)
-
-
-def hits(cluster: SiteCluster, *options: str) -> list[dict[str, Any]]:
-    def whole() -> Any:
-        page = must(*SANCTIONS, "hits", *options, *cluster.asked)
-        return page if page["is_screened"] or not page.get("list") else None
-
-    return eventually(whole)["hits"]
-
-
-def decide(cluster: SiteCluster, decision: str, hit: str) -> str:
-    return must(*SANCTIONS, decision, hit, "--note", "compared", *cluster.asked)["result"]
 
 
 def undecided(cluster: SiteCluster) -> int:
     text = "".join(cluster.read("/metrics", node) for node in range(len(cluster.names)))
     lines = [it for it in text.splitlines() if it.startswith("sunny_sanctions_hits ")]
     return sum(int(it.split()[1]) for it in lines)
-
-
-def create(cluster: SiteCluster, name: str) -> str:
-    return must("merchants", "create", "--name", name, *cluster.asked)["merchant"]["id"]
 
 
 @pytest.mark.long

@@ -19,10 +19,10 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from support import wire
 from support.amounts import next_amount
 from support.demo import read_page, run
+from support.jurisdictions import TwoJurisdictions
+from support.signed_reads import signed
 from support.site import must, refused
 from support.waiting import eventually
-from test_jurisdictions import TwoJurisdictions
-from test_operator_access import signed
 
 NODES = {"eu": "eu-1", "world": "us-1"}
 SLOTS = ["charges", "refunds", "disputes", "charged", "refunded", "disputed"]

@@ -20,9 +20,10 @@ from support.iso8583_dialects import KEY, MERCHANT, SHIPPED, Dialect, Facts, Mes
 from support.iso8583_host import read_exactly
 from support.journal import AcquirerJournal
 from support.money import Merchant, advance, breaks
+from support.paths import CLIENTS
 from support.waiting import eventually
 
-SWITCH = Path(__file__).parent / "support" / Switch.name
+SWITCH = CLIENTS / "support" / Switch.name
 
 
 class Client:

@@ -1,7 +1,7 @@
 """An acquirer that misbehaves, and what becomes of the payment.
 
 What costs no long wait is here; what needs the link's ten seconds is in
-Tests/SimulatorTests/UnansweredMessageTests.swift.
+Tests/Simulation/SimulatorTests/UnansweredMessageTests.swift.
 """
 
 import uuid

@@ -12,9 +12,9 @@ import stripe
 from support.adyen_spec import AdyenSpec
 from support.customer import RETURN
 from support.money import DISPUTE_FEE, Merchant, breaks, operate
+from support.processor_books import settle
 from support.processors import ProcessorDemo, running_demo
 from support.waiting import eventually
-from test_processor_books import settle
 
 EVENTS = {
     "refund": "REFUND",

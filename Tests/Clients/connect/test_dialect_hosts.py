@@ -26,6 +26,7 @@ from support.iso8583_dialects import (
 )
 from support.iso8583_host import Host
 from support.node import Gateway, running_gateway
+from support.paths import CLIENTS
 from support.waiting import eventually
 
 LINK = """dialect: {dialect.name}
@@ -42,7 +43,7 @@ def gateway(request: pytest.FixtureRequest, module_path: Path) -> Iterator[Gatew
     folder = module_path / f"at-{dialect.name}"
     folder.mkdir()
     if isinstance(dialect, Switch):
-        shutil.copy(Path(__file__).parent / "support" / dialect.name, folder)
+        shutil.copy(CLIENTS / "support" / dialect.name, folder)
     authority = Authority(folder, "ca")
     authority.issue("link", "gateway.example")
     host = Host(dialect, context_of(authority.issue("host", "host.example"), authority))

@@ -10,10 +10,12 @@ from typing import Any
 import pytest
 from support.demo import Demo, binary, run
 from support.money import Merchant, advance, breaks, operate
+from support.paths import CLIENTS
+from support.settlement import listing, sums
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
-SAMPLES = Path(__file__).parent / "settlement"
+SAMPLES = CLIENTS / "settlement"
 CARD = "4242424242424242"
 
 
@@ -100,14 +102,6 @@ def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
     demo.shape += ["--settlement", "csv", "--dialect", "iso1987-bcd"]
     yield demo.start()
     demo.stop()
-
-
-def listing(demo: Demo) -> dict[str, Any]:
-    return operate(demo, "settlement", "list", "--limit", 100)
-
-
-def sums(demo: Demo, currency: str) -> dict[str, int]:
-    return next(it for it in listing(demo)["accounts"][0]["sums"] if it["currency"] == currency)
 
 
 def test_days_settle_net_of_fees_and_the_bank_confirms_them(demo: Demo) -> None:

@@ -27,6 +27,7 @@ from support.iso8583_dialects import (
     Message,
     elements,
 )
+from support.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -164,7 +165,7 @@ def test_what_ours_reads_of_broken_messages_the_other_reads_alike(form: str) -> 
 
 def vectors() -> list[bytes]:
     """The messages of the public vectors that both sides take."""
-    script = Path(__file__).parents[1] / "Scripts" / "iso8583" / "public_vectors.txt"
+    script = ROOT / "Tests/Scripts/iso8583/public_vectors.txt"
     found = []
     for command in script.read_text().split("decode ascii\n")[1:]:
         content, _, outcome = command.partition("\n----\n")

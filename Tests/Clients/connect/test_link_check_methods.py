@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from support.links import check
 from support.processors import ProcessorDemo, running_demo
-from test_link_credentials import check
 
 SHARED = ["sepa_debit", "ideal", "alipay", "wechat_pay", "upi"]
 METHODS = {"paystack": ["mobile_money"], "stripe": ["pix", *SHARED], "adyen": SHARED}

@@ -3,14 +3,14 @@
 import hashlib
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 from support.cluster import pay
-from support.demo import binary, read_page, run
+from support.demo import read_page
+from support.links import ADYEN, STRIPE, check, files_with, give, listed
 from support.processors import (
     ACCOUNTS,
     KINDS,
@@ -26,7 +26,6 @@ from support.waiting import eventually
 KEY, SECRET = ACCOUNTS["stripe"]["api_key"], ACCOUNTS["stripe"]["notice_secret"]
 LINES = f"api_key={KEY}\nnotice_secret={SECRET}\n"
 LIVE_KEY = "sk_live_Canary7Kept"
-STRIPE, ADYEN = "acquirer-1", "acquirer-2"
 CASES = [
     *("credentials", "sale", "decline", "partial_capture", "cancel", "refund"),
     *("late_authorization", "verification", "stored_card", "saved_card", "repeated_capture"),
@@ -47,44 +46,14 @@ def changing(shop: ProcessorDemo) -> Iterator[ProcessorDemo]:
     assert give(LINES, "set", STRIPE, "--dir", shop.folder).returncode == 0
 
 
-def give(text: str | bytes, *arguments: object) -> subprocess.CompletedProcess[bytes]:
-    """Runs `sunny links credentials` with this standard input."""
-    return subprocess.run(
-        [binary(), "links", "credentials", *map(str, arguments)],
-        input=text.encode() if isinstance(text, str) else text,
-        capture_output=True,
-        timeout=60,
-        check=False,
-    )
-
-
 def fingerprint(secret: str) -> str:
     return hashlib.sha256(secret.encode()).hexdigest()[:8]
-
-
-def listed(*arguments: object) -> list[dict[str, Any]]:
-    return must("links", "credentials", "list", *arguments)["credentials"]
 
 
 def event(reference: str | None = None, livemode: bool = False) -> bytes:
     intent = {"object": "payment_intent", "metadata": {"sunny_reference": reference}}
     body = {"type": "payment_intent.canceled", "livemode": livemode, "data": {"object": intent}}
     return json.dumps(body).encode()
-
-
-def files_with(secret: str, folder: Path) -> list[str]:
-    return [
-        path.name
-        for path in folder.rglob("*")
-        if path.is_file() and secret.encode() in path.read_bytes()
-    ]
-
-
-def check(shop: ProcessorDemo, link: str, *options: object) -> tuple[int, dict[str, Any]]:
-    """The exit code, and the cases by name."""
-    done = run("links", "check", link, *options, "--dir", shop.folder, "-o", "json", timeout=120)
-    assert done.stdout, done.stderr
-    return done.returncode, {case["name"]: case for case in json.loads(done.stdout)["cases"]}
 
 
 def balances(shop: ProcessorDemo, kind: str, cases: dict[str, Any]) -> dict[str, list[str]]:

@@ -12,10 +12,11 @@ from typing import Any
 import pytest
 import requests
 from support.demo import binary, run
+from support.paths import ROOT
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 from support.waiting import eventually
 
-SOURCES = Path(__file__).parents[2] / "Sources"
+SOURCES = ROOT / "Sources"
 CARD = {"number": "4111111111111111", "exp_month": "3", "exp_year": "2030", "cvc": "737"}
 METHODS = {"pix", "sepa_debit", "ideal", "alipay", "wechat_pay", "upi"}
 INVOICES = (1999, 2022)

@@ -11,6 +11,7 @@ import pytest
 from support import wire
 from support.demo import address
 from support.money import Merchant, breaks, operate
+from support.paths import ROOT
 from support.paystack_spec import PaystackSpec
 from support.processors import Processor, ProcessorDemo, running_demo
 from support.waiting import eventually
@@ -88,7 +89,7 @@ def test_the_manual_has_every_type_of_the_specification() -> None:
     assert "webhooks" not in file and "'callbacks':" not in str(file)
     parameters = file["paths"]["/transaction"]["get"]["parameters"]
     (status,) = (it for it in parameters if it.get("name") == "status")
-    manual = (Path(__file__).parents[2] / "docs/reference/links/paystack.md").read_text()
+    manual = (ROOT / "docs/reference/links/paystack.md").read_text()
     table = manual.partition("## Events and statuses")[2].partition("\n## ")[0]
     assert [it for it in status["schema"]["enum"] if f"`{it}`" not in table] == []
 

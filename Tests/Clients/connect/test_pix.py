@@ -7,21 +7,20 @@ import subprocess
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import pytest
 from support import wire
-from support.amounts import next_amount
 from support.demo import binary
+from support.links import check, files_with, give, listed
 from support.money import Merchant, advance, breaks, operate
+from support.paths import ROOT
+from support.pix import FEE, Code, close_the_day
 from support.pix_spec import PixSpecification
+from support.processor_tls import behind_tls
 from support.processors import Exchange, Processor, ProcessorDemo, running_demo
 from support.waiting import eventually
-from test_link_credentials import check, files_with, give, listed
-from test_processor_tls import behind_tls
 
 LINK = "acquirer-1"
-FEE = 30
 
 
 def messages(bank: Processor) -> list[Exchange]:
@@ -50,54 +49,6 @@ def bank(own_demo: ProcessorDemo) -> Iterator[Processor]:
 @pytest.fixture
 def shop(own_demo: ProcessorDemo) -> Merchant:
     return Merchant(own_demo, "manual")
-
-
-class Code:
-    """A confirmed payment, and its charge at the bank."""
-
-    def __init__(self, shop: Merchant, bank: Processor, **billing: str):
-        self.v1, self.bank, self.amount = shop.v1, bank, next_amount()
-        self.intent = shop.v1.payment_intents.create(
-            {
-                "amount": self.amount,
-                "currency": "brl",
-                "payment_method_types": ["pix"],
-                "payment_method_data": {"type": "pix", "billing_details": billing},
-                "confirm": True,
-            }
-        )
-        self.txid = [it for it in bank.lines() if it.kind == "request"][-1].reference
-
-    def act(self, act: str) -> None:
-        assert wire.send(self.bank.base, "POST", f"/payer/{self.txid}", {"act": act}).status == 200
-
-    def reaches(self, status: str) -> Any:
-        def read() -> Any:
-            found = self.v1.payment_intents.retrieve(self.intent.id)
-            return found if found.status == status else None
-
-        return eventually(read, what=status)
-
-    def paid(self) -> "Code":
-        self.act("pay")
-        self.reaches("succeeded")
-        return self
-
-    def refund(self, amount: int, status: str) -> None:
-        refund = self.v1.refunds.create({"payment_intent": self.intent.id, "amount": amount})
-        eventually(lambda: self.v1.refunds.retrieve(refund.id).status == status, what=status)
-
-    def moved(self, kind: str) -> list[tuple[str, int]]:
-        """The end-to-end ids and amounts of the bank's lines."""
-        own = [it for it in self.bank.lines() if it.reference[:12] == self.txid[:12]]
-        return [(it.payment, it.amount) for it in own if it.kind == kind]
-
-
-def close_the_day(demo: ProcessorDemo) -> None:
-    demo.assert_reconciled()
-    advance(demo, 1)
-    demo.assert_reconciled()
-    assert breaks(demo) == []
 
 
 def test_a_code_is_paid_refunded_and_settled(
@@ -208,7 +159,7 @@ def test_the_manual_has_every_callback_and_return_of_the_specification() -> None
         *schemas["DevolucaoNatureza"]["enum"],
         *schemas["Devolucao"]["properties"]["status"]["enum"],
     }
-    manual = (Path(__file__).parents[2] / "docs/reference/links/pix.md").read_text()
+    manual = (ROOT / "docs/reference/links/pix.md").read_text()
     rows = manual.partition("## Callback and return types")[2].partition("\n## ")[0].splitlines()
     listed = {
         name for it in rows if it.startswith("|") for name in it.split("|")[1].split("`")[1::2]

@@ -16,6 +16,7 @@ import stripe
 from support.cluster import pay
 from support.demo import binary, run
 from support.money import DISPUTE_FEE, PDF, Merchant, advance, breaks, operate
+from support.processor_books import account, cluster_at, settle
 from support.processors import (
     ACCOUNTS,
     KINDS,
@@ -49,20 +50,6 @@ def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ProcessorDemo]:
     made.shape += ["--routing", folder / "policy.yaml"]
     with running_demo(made):
         yield made
-
-
-def account(demo: ProcessorDemo, name: str) -> dict[str, Any]:
-    listed = operate(demo, "settlement", "list").get("accounts", [])
-    return next((it for it in listed if it["name"] == name), {"read_through": 0})
-
-
-def settle(demo: ProcessorDemo, processor: Processor, name: str | None = None) -> dict[str, Any]:
-    """Has the processor close a batch, and returns its account once that is read."""
-    name = name or processor.id
-    count = account(demo, name)["read_through"]
-    processor.control("settle")
-    eventually(lambda: account(demo, name)["read_through"] > count, what="the batch is read")
-    return account(demo, name)
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -402,20 +389,6 @@ def test_money_that_the_processor_pays_the_merchant_is_never_paid_again(
     assert v1.balance_transactions.list().data == v1.payouts.list().data == []
     with pytest.raises(stripe.InvalidRequestError, match="Insufficient funds"):
         v1.payouts.create({"amount": 100, "currency": "chf"})
-
-
-def cluster_at(site: Site, processor: Processor, **settings: Any) -> SiteCluster:
-    """One node whose only link is the processor. It gets no notifications."""
-    kind, account = processor.kind, ACCOUNTS[processor.kind]
-    link = {"name": kind, "kind": kind, "mode": "test", "address": processor.base, **settings}
-    link |= {"card_numbers": "true", "echo_interval": "500ms"}
-    cluster = SiteCluster(site, links=[link], banks=None).start()
-    lines = [f"{name}={account[name]}" for name in ("api_key", "notice_secret")]
-    lines += [f"account={account['name']}"] if kind == "adyen" else []
-    secrets = site.folder / f"{kind}.env"
-    secrets.write_text("\n".join(lines))
-    must("links", "credentials", "set", kind, "--file", secrets, *cluster.asked)
-    return cluster
 
 
 @pytest.fixture

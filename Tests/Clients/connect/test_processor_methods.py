@@ -8,10 +8,11 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 import stripe
+from support.adyen_shop import RETURN, SHOP, Shop, browse, euros
 from support.adyen_spec import AdyenSpec
-from support.amounts import next_amount
 from support.hooks import hook_server
 from support.money import advance, breaks
+from support.processor_methods import ORDINARY, PUSHED, terms
 from support.processors import (
     ACCOUNTS,
     KINDS,
@@ -20,36 +21,10 @@ from support.processors import (
     running_demo,
     running_processor,
 )
+from support.stripe_shop import assert_fits_sdk, awaited, client, leave
 from support.waiting import eventually
-from test_adyen import RETURN, SHOP, Shop, browse, euros
-from test_stripe import assert_fits_sdk, awaited, client, leave
 
-PUSHED = {"pix": "brl", "ideal": "eur", "alipay": "eur", "wechat_pay": "eur", "upi": "inr"}
 SUCCEEDS, LACKS_FUNDS = "AT611904300234573201", "DE65370400440002222227"
-ORDINARY = "NL91ABNA0417164300"
-
-
-def terms(method: str, iban: str = ORDINARY) -> Any:
-    """A confirmed intent, as both Stripe and the gateway take it."""
-    billing = {"name": 'Zoë "A" & amount=1', "email": "zoe@example.com"}
-    data: dict[str, Any] = {"type": method, "billing_details": billing}
-    more: dict[str, Any] = {"return_url": RETURN}
-    if method == "pix":
-        billing["tax_id"] = "000.000.000-00"
-    if method == "wechat_pay":
-        more["payment_method_options"] = {"wechat_pay": {"client": "web"}}
-    if method == "sepa_debit":
-        data["sepa_debit"] = {"iban": iban}
-        online = {"ip_address": "192.0.2.1", "user_agent": "Browser/1"}
-        more = {"mandate_data": {"customer_acceptance": {"type": "online", "online": online}}}
-    return {
-        "amount": next_amount(),
-        "currency": PUSHED.get(method, "eur"),
-        "confirm": True,
-        "allowed_payment_method_types": [method],
-        "payment_method_data": data,
-        **more,
-    }
 
 
 def judge(processor: Processor) -> None:

@@ -16,6 +16,7 @@ import stripe
 from support import sdk_types
 from support.amounts import next_amount
 from support.customer import RETURN, act
+from support.processor_books import cluster_at
 from support.processor_pages import ENTRIES
 from support.processors import (
     ACCOUNTS,
@@ -25,10 +26,9 @@ from support.processors import (
     running_demo,
     running_processor,
 )
+from support.restores import lost_after, opened
 from support.site import Site, must
 from support.waiting import eventually
-from test_processor_books import cluster_at
-from test_restore_window import lost_after, opened
 
 PAGE = {"payment_method_data": {"type": "processor_page"}}
 CHALLENGE = {"payment_method_options": {"card": {"request_three_d_secure": "challenge"}}}

@@ -15,9 +15,9 @@ from typing import Any
 import pytest
 import stripe
 from support.demo import binary, run
+from support.paths import CLIENTS
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 
-HERE = Path(__file__).parent
 NUMBER = "4000056655665556"
 SECRETS = ["Quirin", "quirin", NUMBER, "DE02120300000000202051", "203.0.113.77", "19740229"]
 Edit = Callable[[str, int, bytes], tuple[int, bytes]]
@@ -77,7 +77,7 @@ def replay(recording: dict[str, Any], folder: Path) -> subprocess.CompletedProce
 
 
 def test_kept_recordings_replay() -> None:
-    files = sorted((HERE / "recordings").glob("*.json"))
+    files = sorted((CLIENTS / "recordings").glob("*.json"))
     assert files
     for file in files:
         done = run("simulate", "recording", file)
@@ -173,7 +173,7 @@ def test_an_interrupted_move_is_cleaned_up_and_touches_nothing_else(tmp_path: Pa
 
     # Each path and parameter in the sources of a move has been sent.
     sent = json.dumps([(it["path"], it["parameters"]) for it in recording["calls"]])
-    sources = [HERE.parents[1] / "Sources" / it for it in ("Server/Mover", "Core/Moving")]
+    sources = [CLIENTS.parents[1] / "Sources" / it for it in ("Server/Mover", "Core/Moving")]
     text = "".join(it.read_text() for folder in sources for it in folder.rglob("*.swift"))
     words = set(
         re.findall(r'[")](/[a-z_/]*[a-z])', text) + re.findall(r'[ \[]\("([a-z_]+)", ', text)

@@ -10,10 +10,9 @@ import pytest
 import stripe
 from support.cards import VISA, card
 from support.cluster import pay
+from support.links import ADYEN, STRIPE, check, node_log, node_with
 from support.processors import ACCOUNTS, ProcessorDemo, running_demo
 from support.waiting import eventually
-from test_link_credentials import ADYEN, STRIPE, check
-from test_web_links import node_log, node_with
 
 pytestmark = pytest.mark.long
 

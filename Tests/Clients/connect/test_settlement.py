@@ -1,6 +1,5 @@
 """Settlement files as they really arrive, and the sales that they decide."""
 
-import json
 import os
 import sqlite3
 import time
@@ -9,42 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from support.demo import Demo, run
 from support.money import Merchant, advance, breaks, file_of, operate
+from support.settlement import Clerk
 from support.waiting import eventually
-
-
-class Clerk:
-    """Writes the files in the place of the acquirer, which has been killed."""
-
-    def __init__(self, demo):
-        self.demo = demo
-        demo.kill_acquirer()
-        self.count = len(list(file_of(demo, 1).parent.glob("*.csv")))
-
-    def line(self, payment, amount=None, currency="usd"):
-        records = map(json.loads, self.demo.page("/admin/payments")[2].splitlines())
-        trace = next(it for it in records if it["id"] == payment.id)["attempts"][0]["trace"]
-        item = f"{trace['terminal']}-{trace['stan']}"
-        return f"sale,{trace['reference']},{item},{amount or payment.amount},{currency}"
-
-    def text(self, *lines, days=0, cut_over=""):
-        """The next file."""
-        self.count += 1
-        day = time.strftime("%F", time.gmtime(time.time() + days * 86_400))
-        total = sum(int(line.split(",")[3]) for line in lines) % 10**15
-        header = f"header,1,acquirer-1,{self.count},{day},{cut_over}"
-        return "\n".join([header, *lines, f"trailer,{len(lines)},{total}\n"])
-
-    def put(self, text, number=None):
-        file_of(self.demo, number or self.count).write_bytes(text.encode())
-
-    def deliver(self, text, number=None):
-        self.put(text, number)
-        name = f"acquirer-1:{self.count}"
-        eventually(lambda: self.show(name).get("file", {}).get("is_read"))
-        return self.show(name)
-
-    def show(self, name):
-        return operate(self.demo, "settlement", "show", name)
 
 
 @pytest.fixture

@@ -18,10 +18,11 @@ from support.amounts import next_amount
 from support.demo import Demo
 from support.hooks import HookServer, hook_server
 from support.money import PDF, advance, breaks
-from support.processors import ACCOUNTS, Processor, ProcessorDemo, running_demo, running_processor
+from support.paths import ROOT
+from support.processors import Processor, ProcessorDemo, running_demo, running_processor
+from support.stripe_shop import SHOP, assert_fits_sdk, awaited, client, leave
 from support.waiting import eventually
 
-SHOP = ACCOUNTS["stripe"]
 RETURN = "https://shop.example/thanks"
 PROOF = {
     "version": "2.2.0",
@@ -32,21 +33,6 @@ PROOF = {
     "exemption_indicator": "none",
     "requestor_challenge_indicator": "02",
 }
-
-
-def assert_fits_sdk(processor: Processor) -> set[str]:
-    """Checks all messages of the API in both directions, and returns the types of the calls."""
-    kinds = set()
-    for one in processor.traffic():
-        if one.direction == "notice":
-            assert sdk_types.faults(json.loads(one.request)) == []
-        elif one.target.startswith("/v1/"):
-            assert one.request_headers["stripe-version"] == stripe.api_version
-            assert sdk_types.faults(json.loads(one.response or "")) == []
-            kinds.add(sdk_parameters.type_of(one.method, one.target.split("?")[0]).__name__)
-            if one.target != "/v1/files":
-                assert sdk_parameters.faults(one.method, one.target, one.request) == []
-    return kinds
 
 
 def test_the_check_finds_wrong_parameters() -> None:
@@ -71,7 +57,7 @@ def literals(hint: Any) -> set[str]:
 
 @pytest.mark.parametrize("table", ["events", "transactions"])
 def test_every_type_of_the_sdk_has_one_meaning(table: str) -> None:
-    source = Path(__file__).parents[2] / "Sources/Core/StripeConnector/StripeTypes.swift"
+    source = ROOT / "Sources/Core/StripeConnector/StripeTypes.swift"
     rows = source.read_text().split(f"static let {table}:")[1].split("\n    ]\n")[0]
     patterns = re.findall(r'"(.+?)"', rows)
     names = literals(stripe.Event.__annotations__["type"])
@@ -104,11 +90,6 @@ def simulated(module_path: Path, hooks: HookServer) -> Iterator[Processor]:
         yield processor
         processor.await_notices()
         assert_fits_sdk(processor)
-
-
-def client(processor: Processor, key: str = SHOP["api_key"]) -> Any:
-    bases: Any = {"api": processor.base, "files": processor.base}
-    return stripe.StripeClient(key, base_addresses=bases, max_network_retries=0).v1
 
 
 def pay(v1: Any, card: str | None = "pm_card_visa", **changes: Any) -> Any:
@@ -290,18 +271,6 @@ def test_acts_have_the_members_of_stripes_samples(simulated: Processor, hooks: H
 
 
 # The connector as a client
-
-
-def awaited(v1: Any, intent: Any, status: str) -> Any:
-    eventually(lambda: v1.payment_intents.retrieve(intent.id).status == status, what=status)
-    return v1.payment_intents.retrieve(intent.id, {"expand": ["latest_charge"]})
-
-
-def leave(url: str, demo: Demo) -> str:
-    """Follows the gateway's own redirects, and returns the first address elsewhere."""
-    while url.startswith(demo.base):
-        url = checkout.fetch(url).headers["location"]
-    return url
 
 
 def use_cards(demo: Demo) -> list[Any]:

@@ -13,7 +13,8 @@ from pathlib import Path
 import pytest
 import stripe
 from support.cluster import pay
-from support.demo import binary, read_page
+from support.demo import read_page
+from support.links import node_log, node_with
 from support.processors import ACCOUNTS, ProcessorDemo
 from support.waiting import eventually
 
@@ -28,10 +29,6 @@ def started(demo: ProcessorDemo) -> Iterator[ProcessorDemo]:
         yield demo
     finally:
         demo.stop()
-
-
-def node_log(demo: ProcessorDemo) -> str:
-    return (demo.folder / "logs" / f"{demo.node['id']}.log").read_text()
 
 
 @contextmanager
@@ -64,22 +61,6 @@ def tls_front(folder: Path, target_port: int) -> Iterator[int]:
             yield server.server_address[1]
         finally:
             server.shutdown()
-
-
-@contextmanager
-def node_with(demo: ProcessorDemo, old: str, new: str) -> Iterator[Path]:
-    """Runs the demo's node with a changed file; gives its log."""
-    text = (demo.folder / f"{demo.node['id']}.yaml").read_text()
-    assert old in text
-    file, log = demo.folder / "changed.yaml", demo.folder / "changed.log"
-    file.write_text(text.replace(old, new))
-    with log.open("w") as output:
-        process = subprocess.Popen([binary(), "node", "--config", file], stderr=output)
-    try:
-        yield log
-    finally:
-        process.kill()
-        process.wait()
 
 
 def test_a_processor_needs_a_certificate_of_its_name(tmp_path: Path) -> None:

@@ -2,9 +2,9 @@
 
 import pytest
 from support.advice import advised_amount, check_advice
+from support.collection import Member
 from support.demo import Demo
 from support.money import Merchant
-from test_collection import Member
 
 
 @pytest.fixture(scope="module")

@@ -4,9 +4,8 @@ import pytest
 import requests
 import stripe
 from support.amounts import next_amount
+from support.cardholder import RETURN, answer
 from support.demo import Demo
-
-RETURN = "https://shop.example/thanks?cart=7#top"
 
 
 def begin(demo: Demo, card: str = "pm_card_threeDSecure2Required", **more) -> stripe.PaymentIntent:
@@ -25,15 +24,6 @@ def begin(demo: Demo, card: str = "pm_card_threeDSecure2Required", **more) -> st
     assert payment.next_action.type == "redirect_to_url"
     assert payment.next_action.redirect_to_url.return_url == RETURN
     return payment
-
-
-def answer(payment: stripe.PaymentIntent, given: str, url: str | None = None) -> requests.Response:
-    return requests.post(
-        url or payment.next_action.redirect_to_url.url,
-        data={"answer": given},
-        allow_redirects=False,
-        timeout=30,
-    )
 
 
 def test_an_approved_payment_goes_on_and_the_customer_comes_back(demo: Demo) -> None:

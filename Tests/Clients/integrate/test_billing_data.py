@@ -4,16 +4,15 @@ import re
 from typing import Any
 
 import pytest
+from support.billing import DAY, END, Office
 from support.demo import Demo, run
+from support.lake import export, present
 from support.money import operate
 from support.privacy import Privacy
+from support.reports import ACTIVITY, BALANCE, report
+from support.retention import RETENTION, age, swept
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_invoices import Office
-from test_lake import export, present
-from test_reports import ACTIVITY, BALANCE, report
-from test_retention import RETENTION, age, swept
-from test_subscriptions import DAY, END
 
 INVOICES = "invoices.itemized.1"
 

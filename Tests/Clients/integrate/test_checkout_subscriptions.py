@@ -21,13 +21,14 @@ from support.checkout import ASKS_CARDHOLDER, DECLINED, EMAIL, fetch, line, new_
 from support.demo import Demo
 from support.machines import commands
 from support.money import Merchant
+from support.paths import CLIENTS
 from support.payers import session_id, shown
+from support.processor_books import cluster_at
 from support.processor_pages import ENTRIES, without_numbers
 from support.processors import KINDS, running_demo, running_processor
+from support.restores import lost_after, opened
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
-from test_processor_books import cluster_at
-from test_restore_window import lost_after, opened
 
 DAY = 86_400
 LANGUAGES = [
@@ -589,7 +590,7 @@ def test_the_guide_leads_to_a_canceled_subscription(own_demo: Demo, tmp_path: Pa
     done = subprocess.run(
         ["bash", "-ec", script],
         cwd=tmp_path,
-        env=os.environ | {"PYTHONPATH": str(Path(__file__).parent)},
+        env=os.environ | {"PYTHONPATH": str(CLIENTS)},
         capture_output=True,
         text=True,
         timeout=120,

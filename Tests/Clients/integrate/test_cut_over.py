@@ -20,9 +20,9 @@ from support.hooks import HookServer, hook_server
 from support.money import Merchant, operate
 from support.processor_pages import ENTRIES
 from support.processors import ProcessorDemo, running_demo
+from support.retention import RETENTION, age
 from support.stripe_account import Object, StripeAccount
 from support.waiting import eventually
-from test_retention import RETENTION, age
 
 pytestmark = pytest.mark.long
 

@@ -15,6 +15,7 @@ from support.amounts import next_amount
 from support.browser import visitor
 from support.console import join
 from support.console_pages import DESK, Tab
+from support.deferral import AMOUNT, SUM, opt_in, outcome, settings
 from support.demo import Demo, run
 from support.money import Merchant, advance, operate
 from support.processors import ProcessorDemo, running_demo
@@ -22,23 +23,7 @@ from support.shop_page import shop_page
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 
-SETTINGS = "/v1/offline_settings"
-AMOUNT, SUM = "limits[usd][max_amount]", "limits[usd][max_sum]"
-TERMS = {"enabled": "true", "accept_liability": "true", AMOUNT: 900_000, SUM: 9_000_000}
 CARD = {"number": cards.VISA, "exp_month": 12, "exp_year": 2040, "cvc": "123"}
-
-
-def settings(base: str, key: str, change: dict[str, Any] | None = None) -> Any:
-    method = "GET" if change is None else "POST"
-    try:
-        answer = requests.request(method, base + SETTINGS, data=change, auth=(key, ""), timeout=30)
-    except requests.ConnectionError as error:
-        raise AssertionError("the node does not listen") from error
-    return answer.json()
-
-
-def opt_in(base: str, key: str, change: dict[str, Any] | None = None) -> None:
-    eventually(lambda: settings(base, key, TERMS | (change or {})).get("enabled"))
 
 
 @pytest.fixture
@@ -55,11 +40,6 @@ def drained(demo: Demo) -> Iterator[None]:
         yield
     finally:
         operate(demo, "links", "undrain", "acquirer-1")
-
-
-def outcome(v1: Any, payment: str) -> Any:
-    eventually(lambda: v1.payment_intents.retrieve(payment).status != "processing", within=60)
-    return v1.payment_intents.retrieve(payment, {"expand": ["latest_charge"]})
 
 
 def told(shop: Merchant, subject: str) -> list[str]:

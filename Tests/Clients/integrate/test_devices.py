@@ -3,7 +3,6 @@
 import json
 import shutil
 import time
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -16,11 +15,12 @@ from support.demo import Demo, run
 from support.device import CARD, Device, encoded
 from support.journal import AcquirerJournal
 from support.money import Merchant, breaks, operate
+from support.paths import ROOT
+from support.processor_books import cluster_at
 from support.processors import running_processor
+from support.retention import age, keep, stop_files
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
-from test_processor_books import cluster_at
-from test_retention import age, keep, stop_files
 
 
 @pytest.fixture
@@ -100,7 +100,7 @@ def test_a_refusal_has_a_name_and_an_event_and_is_final(shop: Merchant, device: 
     assert [it["code"] for it in device.events("device.sale.refused")] == codes[1:-2]
     assert len(shop.v1.payment_intents.list().data) == 3
     assert shop.demo.metric("sunny_device_sales_total", outcome="too_old") == 1
-    manual = (Path(__file__).parents[2] / "docs/reference/api/devices.md").read_text()
+    manual = (ROOT / "docs/reference/api/devices.md").read_text()
     assert [code for code in codes if f"`{code}`" not in manual] == []
 
 

@@ -1,32 +1,20 @@
 """Disputes, their evidence, fraud warnings, and refunds that end later."""
 
 import http.client
-import io
 import random
 from urllib.parse import urlsplit
 
 import pytest
 import stripe
-from support import wire
 from support.demo import run
 from support.money import DISPUTE_FEE, PDF, Merchant, advance, operate
+from support.uploads import download, upload
 from support.waiting import eventually
 
 
 @pytest.fixture
 def shop(own_demo):
     return Merchant(own_demo, "manual")
-
-
-def upload(shop, contents, name="receipt.pdf", purpose="dispute_evidence", **options):
-    file = io.BytesIO(contents)
-    file.name = name
-    return shop.v1.files.create({"purpose": purpose, "file": file}, options)
-
-
-def download(shop, file, key=None):
-    headers = {"Authorization": f"Bearer {key or shop.key}"}
-    return wire.send(shop.demo.base, "GET", f"/v1/files/{file.id}/contents", None, headers)
 
 
 def test_a_dispute_takes_the_money_and_a_won_one_returns_it(shop):

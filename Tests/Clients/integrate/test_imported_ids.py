@@ -16,11 +16,12 @@ from support.console import join
 from support.demo import Demo, run
 from support.hooks import hook_server
 from support.money import Merchant, operate
+from support.paths import ROOT
 from support.processors import ACCOUNTS, ProcessorDemo
 from support.stripe_account import StripeAccount
 from support.waiting import eventually
 
-SERVER = Path(__file__).parents[2] / "Sources/Server"
+SERVER = ROOT / "Sources/Server"
 IMPORTED = re.compile(
     r"/(Customer|PaymentMethod|Source|Mandate|Price|Subscription|SubscriptionItem|PromotionCode"
     r"|TaxRate|TaxId)(Id|Parameter)$"

@@ -3,31 +3,8 @@
 from typing import Any
 
 import pytest
+from support.billing import BEFORE_BASIL, DAY, END, START, Office
 from support.demo import Demo
-from support.money import operate
-from test_subscriptions import BEFORE_BASIL, DAY, END, START, Club
-
-
-class Office(Club):
-    def draft(self, *amounts: int, customer: str = "", **terms: Any) -> Any:
-        customer = customer or self.member()
-        made = self("POST invoices", customer=customer, currency="usd", **terms)
-        lines = [{"amount": it} for it in amounts]
-        return self(f"POST invoices/{made['id']}/add_lines", lines=lines) if lines else made
-
-    def act(self, invoice: Any, action: str, **form: Any) -> Any:
-        return self(f"POST invoices/{invoice['id']}/{action}", **form)
-
-    def ids(self, collection: str, **filters: Any) -> list[str]:
-        return [it["id"] for it in self(f"GET {collection}", **filters)["data"]]
-
-    def told(self, pattern: str, version: str = "") -> list[Any]:
-        """The newest events, the oldest first."""
-        return self("GET events", version, type=pattern, limit=100)["data"][::-1]
-
-    def key(self, access: str) -> str:
-        made = operate(self.merchant.demo, "keys", "create", self.merchant.id, "--access", access)
-        return made["secret_key"]
 
 
 @pytest.fixture(scope="module")

@@ -1,7 +1,6 @@
 """Lasting objects name their makers, and end with the rights that they depend on."""
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 from typing import Any
 
 import pytest
@@ -9,7 +8,6 @@ import stripe
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from playwright.sync_api import Browser, expect
-from support import wire
 from support.apps import App
 from support.browser import visitor
 from support.console import Authenticator, Person, Visitor, base64url, invite
@@ -19,6 +17,7 @@ from support.device import Device
 from support.hooks import hook_server
 from support.money import Merchant, operate
 from support.odd_provider import CLIENT, OddProvider, odd_provider
+from support.programs import DEVICES, ENDPOINTS, LINKS, Program
 from support.waiting import eventually
 
 POINT = (
@@ -26,7 +25,6 @@ POINT = (
     .public_key()
     .public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
 )
-ENDPOINTS, DEVICES, LINKS = "/v1/webhook_endpoints", "/v1/devices", "/v1/payment_links"
 PRICE = "line_items[0][price_data]"
 FORMS: dict[str, dict[str, Any]] = {
     # No test has a payout, so nothing is sent.
@@ -40,27 +38,6 @@ FORMS: dict[str, dict[str, Any]] = {
     },
 }
 BOTH = "webhook_endpoints:write devices:write"
-
-
-@dataclass
-class Program:
-    """Calls the API with a key or an access token."""
-
-    demo: Demo
-    key: str
-
-    def send(self, method: str, target: str, form: Any = None, **headers: str) -> wire.Answer:
-        headers = {name.replace("_", "-"): value for name, value in headers.items()}
-        headers["Authorization"] = f"Bearer {self.key}"
-        return wire.send(self.demo.base, method, target, form, headers)
-
-    def must(self, method: str, target: str, form: Any = None) -> Any:
-        answer = self.send(method, target, form)
-        assert answer.status == 200, answer.body
-        return answer.json
-
-    def ids(self, target: str) -> list[str]:
-        return [it["id"] for it in self.must("GET", target)["data"]]
 
 
 class Team:

@@ -26,6 +26,7 @@ from support.machines import commands
 from support.made_cluster import free_ports
 from support.money import Merchant, advance, operate
 from support.openpgp import stripe_cards
+from support.paths import ROOT
 from support.processors import ACCOUNTS, ProcessorDemo
 from support.stripe_account import IBAN, StripeAccount
 from support.waiting import eventually
@@ -613,7 +614,7 @@ def test_the_guide_leads_through_a_whole_move(tmp_path: Path) -> None:
         run("demo", "stop", "--dir", tmp_path / "demo-move")
     assert done.returncode == 0, done.stdout + done.stderr
     printed = iter(re.sub(r"sub_\w+", "sub_…", done.stdout).splitlines())
-    guide = (Path(__file__).parents[2] / "docs/integrate/moving-in.md").read_text()
+    guide = (ROOT / "docs/integrate/moving-in.md").read_text()
     for kind, text in re.findall(r"(?ms)^```(\w*)\n(.*?)^```$", guide):
         for line in text.splitlines() if not kind else []:
             assert line == "…" or any(it.split() == line.split() for it in printed), done.stdout

@@ -24,10 +24,10 @@ from support.apps import METADATA, VERIFIER, App
 from support.cluster import Cluster, pay
 from support.console import Authenticator, Person, base64url, invite
 from support.demo import address, run
+from support.jurisdictions import TwoJurisdictions
 from support.money import Merchant, operate
 from support.vault import must
 from support.waiting import eventually
-from test_jurisdictions import TwoJurisdictions
 
 TOKEN, CUSTOMERS = "/oauth/token", "/v1/customers"
 GRANT = {"grant_type": "client_credentials"}

@@ -17,6 +17,7 @@ import stripe
 from support import cards
 from support.amounts import next_amount
 from support.hooks import hook_server
+from support.paths import CLIENTS
 from support.waiting import eventually
 
 if TYPE_CHECKING:
@@ -126,7 +127,7 @@ def test_the_sdk_of_debian_12_can(demo: "Demo", story: str) -> None:
     assert OLD_STRIPE.is_dir(), f"{OLD_STRIPE} is missing: run `make setup`"
     done = subprocess.run(
         [sys.executable, __file__, story, demo.base, demo.key, str(next_amount())],
-        env={**os.environ, "PYTHONPATH": str(OLD_STRIPE)},
+        env={**os.environ, "PYTHONPATH": f"{OLD_STRIPE}:{CLIENTS}"},
         capture_output=True,
         text=True,
         timeout=60,

@@ -15,38 +15,13 @@ from support.browser import visitor
 from support.cluster import Cluster
 from support.demo import Demo, address, run
 from support.money import Merchant, operate
+from support.radar import COUNTRIES, NUMBERS, attempt, explain, rules
 from support.waiting import eventually
-
-TEST_CARDS = Path(__file__).parents[2] / "Sources/Core/Payments/Instruments/TestCards.swift"
-# 24 different cards: the ends of their tokens, and their numbers.
-COUNTRY_TABLE = TEST_CARDS.read_text().partition("static let countries")[2]
-COUNTRIES, NUMBERS = zip(
-    *re.findall(r'\("([a-z]{2})", "(\d{16})"\)', COUNTRY_TABLE)[1:25], strict=True
-)
 
 
 @pytest.fixture
 def shop(own_demo: Demo) -> Merchant:
     return Merchant(own_demo)
-
-
-def attempt(shop: Merchant, amount: int, card: str = "visa", **changes: Any) -> stripe.Charge:
-    """The charge of a payment, also of one that has failed."""
-    try:
-        charge = shop.pay(amount, card, **changes).latest_charge
-    except stripe.CardError as error:
-        charge = error.error.charge
-    return shop.v1.charges.retrieve(charge, {"expand": ["outcome.rule"]})
-
-
-def rules(shop: Merchant, *arguments: object) -> Any:
-    return operate(shop.demo, "rules", *arguments, "--key", shop.key)
-
-
-def explain(shop: Merchant, subject: str) -> str:
-    done = run("payments", "explain", subject, "--dir", shop.demo.folder)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
 
 
 def feature(text: str, name: str) -> int:

@@ -12,26 +12,19 @@ from support.checkout import fetch
 from support.demo import Demo
 from support.memory import find_in_memory
 from support.money import Merchant, operate
+from support.openapi import (
+    PAY,
+    Caller,
+    pairs,
+    served,  # noqa: F401
+)
+from support.regional_methods import ACCEPTED, DISPUTES, METHODS, ONLINE, data, sale, terms
 from support.shown_ids import ShownIds
 from support.waiting import eventually
-from test_openapi import PAY, Caller, pairs, served  # noqa: F401
 
 CONFIRM, UPDATE = f"{PAY}/{{id}}/confirm", f"{PAY}/{{id}}"
 METHOD, SETUP = "POST /v1/payment_methods", "POST /v1/setup_intents"
-SUCCEEDS, DISPUTES = "at61 1904 3002 3457 3201", "AT591904300235473203"
 LACKS_FUNDS, WAITS = "AT981904300002222227", "NL91ABNA0417164300"
-ONLINE = {"ip_address": "192.0.2.77", "user_agent": "Lynx/2"}
-ACCEPTED = {"mandate_data": {"customer_acceptance": {"type": "online", "online": ONLINE}}}
-# The currency, and the type of the next action.
-METHODS = {
-    "pix": ("brl", "pix_display_qr_code"),
-    "sepa_debit": ("eur", None),
-    "ideal": ("eur", "redirect_to_url"),
-    "alipay": ("cny", "alipay_handle_redirect"),
-    "wechat_pay": ("usd", "wechat_pay_display_qr_code"),
-    "upi": ("inr", "upi_handle_redirect_or_display_qr_code"),
-    "mobile_money": ("kes", None),
-}
 NUMBERS = re.compile("0234573201|39053344705|390.533|712345678|0417164300")
 
 
@@ -72,26 +65,6 @@ def own_demo(regional_demo: Demo) -> Demo:
 @pytest.fixture(scope="module")
 def shop(own_demo: Demo) -> Shop:
     return Shop(own_demo)
-
-
-def data(kind: str, iban: str = SUCCEEDS) -> Any:
-    billing = {"name": "Zoë", "email": "zoe@example.com"}
-    own = {
-        "pix": {"billing_details": {**billing, "tax_id": "390.533.447-05"}},
-        "sepa_debit": {"sepa_debit": {"iban": iban}},
-        "ideal": {"ideal": {"bank": "ing"}},
-        "mobile_money": {"mobile_money": {"phone": "0712 345678"}},
-    }
-    return {"type": kind, "billing_details": billing, **own.get(kind, {})}
-
-
-def terms(kind: str, **changes: Any) -> Any:
-    return {"amount": 2500, "currency": METHODS[kind][0], "payment_method_types": [kind], **changes}
-
-
-def sale(kind: str, iban: str = SUCCEEDS, **changes: Any) -> Any:
-    more = ACCEPTED if kind == "sepa_debit" else {"return_url": "https://shop.example/back"}
-    return terms(kind, confirm=True, payment_method_data=data(kind, iban), **more, **changes)
 
 
 def again(method: str, customer: str) -> Any:

@@ -1,7 +1,5 @@
 """Report runs: their sums against the API's objects, their zones, and who may read them."""
 
-import csv
-import io
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -12,7 +10,6 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 import pytest
-import requests
 import stripe
 from playwright.sync_api import Browser, expect
 from support.apps import App
@@ -21,11 +18,9 @@ from support.console import join
 from support.console_pages import DESK, Tab
 from support.demo import Demo, address, run
 from support.money import Merchant, advance, operate
+from support.reports import ACTIVITY, BALANCE, Rows, fetch, finished, report, rows_of
 from support.waiting import eventually
 
-Rows = list[dict[str, str]]
-ACTIVITY = "balance_change_from_activity.itemized.3"
-BALANCE = "balance.summary.1"
 RUNS = "/v1/reporting/report_runs"
 # More than a page of the reporter, and with their descriptions more than a part of a download.
 SALE_COUNT = 270
@@ -86,35 +81,9 @@ def shop(cluster: Demo) -> Merchant:
     return shop
 
 
-def fetch(url: str, key: str) -> requests.Response:
-    return requests.get(url, headers={"Authorization": f"Bearer {key}"}, timeout=60)
-
-
 def present(shop: Merchant) -> int:
     """The end of the present second."""
     return shop.v1.reporting.report_types.retrieve(BALANCE).data_available_end + 1
-
-
-def finished(shop: Merchant, kind: str, **parameters: Any) -> stripe.reporting.ReportRun:
-    if "payout" not in parameters:
-        last = shop.v1.balance_transactions.list({"limit": 1}).data[0].created
-        parameters = {"interval_start": 0, "interval_end": last + 1, **parameters}
-    runs = shop.v1.reporting.report_runs
-    begun = runs.create({"report_type": kind, "parameters": parameters})
-    assert (begun.status, begun.result) == ("pending", None)
-    eventually(lambda: runs.retrieve(begun.id).status != "pending", within=60)
-    return runs.retrieve(begun.id)
-
-
-def rows_of(text: str) -> Rows:
-    return list(csv.DictReader(io.StringIO(text, newline=""), strict=True))
-
-
-def report(shop: Merchant, kind: str, **parameters: Any) -> Rows:
-    file = finished(shop, kind, **parameters).result
-    answer = fetch(file.url, shop.key)
-    assert (answer.status_code, len(answer.content)) == (200, file.size)
-    return rows_of(answer.text)
 
 
 def minor(row: dict[str, str], column: str = "net") -> int:

@@ -14,11 +14,12 @@ import stripe
 from support.amounts import next_amount
 from support.demo import Demo, binary
 from support.made_cluster import free_ports
+from support.paths import CLIENTS
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
-PROGRAM = f"{sys.executable} {Path(__file__).parent / 'support' / 'shop.py'}"
+PROGRAM = f"{sys.executable} {CLIENTS / 'support' / 'shop.py'}"
 
 
 class Shop:

@@ -3,9 +3,9 @@
 import os
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
+from support.paths import CLIENTS
 
 CASES = {name: ["shops/cases.py", "-k", name] for name in ("tryton", "djstripe", "month")}
 CASES["customers"] = ["shops/customers.py"]
@@ -24,7 +24,7 @@ def test_shops(case, tmp_path):
     pytest_line = [sys.executable, "-m", "pytest", "-q", "--tb=short", *CASES[case]]
     done = subprocess.run(
         [*isolated, script, "sh", *pytest_line, "--basetemp", tmp_path / "inner"],
-        cwd=Path(__file__).parent,
+        cwd=CLIENTS,
         capture_output=True,
         text=True,
         timeout=2400,

@@ -6,12 +6,10 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from playwright.sync_api import Browser, Route, expect
-from support import wire
 from support.browser import visitor
 from support.cluster import Cluster
 from support.console import Authenticator, Person, Visitor, await_console, invite
@@ -19,9 +17,8 @@ from support.console_pages import DESK, Tab
 from support.glewlwyd import Glewlwyd, glewlwyd
 from support.money import Merchant
 from support.odd_provider import CLIENT, METADATA, OddProvider, odd_provider
+from support.single_sign_on import Attempt, member, terms
 from support.waiting import eventually
-
-GROUPS = {"roles[admin]": "leads", "roles[support]": "desk"}
 
 
 @pytest.fixture(scope="module")
@@ -60,32 +57,10 @@ def odd(owner: Person) -> Iterator[OddProvider]:
         yield running
 
 
-def terms(issuer: str, client: tuple[str, str] = CLIENT) -> dict[str, str]:
-    return {"issuer": issuer, "client_id": client[0], "client_secret": client[1], **GROUPS}
-
-
 def connect(owner: Person, provider: Glewlwyd) -> dict[str, str]:
     form = terms(provider.issuer, provider.add_client(owner.must("GET", "/sso")["redirect_uri"]))
     owner.must("POST", "/sso", form)
     return form
-
-
-class Attempt(Visitor):
-    """A browser that has begun to sign in to an owner's team."""
-
-    def __init__(self, owner: Person):
-        super().__init__(owner.demo)
-        self.url = self.must("POST", "/sso/begin", {"account": owner.merchant})["url"]
-        self.first_cookie = self.cookie
-
-    def finish(self, callback: str, node: int = 1) -> wire.Answer:
-        """At another node, as behind a load balancer."""
-        back, other = urlsplit(callback), Visitor(self.demo, node)
-        form = {"account": back.path.split("/")[3], "code": back.query}
-        headers = {"Cookie": self.first_cookie, "Host": back.netloc}
-        answer = other.send("POST", "/sso/finish", form, headers)
-        self.cookie = other.cookie or self.cookie
-        return answer
 
 
 def sign_on(
@@ -101,10 +76,6 @@ def sign_on(
 def refusal(owner: Person, odd: OddProvider, **claims: Any) -> str:
     attempt = Attempt(owner)
     return attempt.finish(odd.authorize(attempt.url, **claims)).error["message"]
-
-
-def member(person: Visitor) -> dict[str, Any]:
-    return person.must("GET", "/session")["member"]
 
 
 def test_a_removed_owner_does_not_return_by_a_provider_of_their_own(

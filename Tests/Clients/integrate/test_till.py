@@ -22,7 +22,8 @@ from support.browser import inspect, visitor
 from support.cards import MASTERCARD, REAL_LOOKING, VISA, card, find_card_numbers
 from support.demo import Demo
 from support.money import operate
-from support.till import ROOT, Cashier, NodeTill, built, example_shop, payments_of, result_of, sale
+from support.paths import ROOT
+from support.till import Cashier, NodeTill, built, example_shop, payments_of, result_of, sale
 
 
 @pytest.fixture(scope="module")

@@ -14,9 +14,9 @@ from support.console_pages import PHONE, Tab
 from support.demo import Demo
 from support.money import Merchant, operate
 from support.privacy import Privacy
+from support.radar import COUNTRIES, attempt, explain, rules
 from support.site import refused
 from support.waiting import eventually
-from test_radar import COUNTRIES, attempt, explain, rules
 
 
 @pytest.fixture

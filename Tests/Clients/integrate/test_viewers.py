@@ -11,11 +11,14 @@ from support.console import join
 from support.demo import Demo
 from support.hooks import hook_server
 from support.money import Merchant, operate
+from support.openapi import (
+    served,  # noqa: F401
+    validator,
+)
 from support.privacy import Privacy
+from support.programs import ENDPOINTS, Program
+from support.regional_methods import METHODS, sale
 from support.waiting import eventually
-from test_makers import ENDPOINTS, Program
-from test_openapi import served, validator  # noqa: F401
-from test_regional_methods import METHODS, sale
 
 CHALLENGED = "threeDSecure2Required"
 

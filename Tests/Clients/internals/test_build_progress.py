@@ -7,7 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-ROOT = Path(__file__).parents[2]
+from support.paths import ROOT
+
 STEPS = "echo '[1/2] Compiling A'; echo '[2/2] Linking b' >&2"
 LOG = "[1/2] Compiling A\n[2/2] Linking b\n"
 
@@ -53,4 +54,4 @@ def test_the_manifest_uses_each_package_and_excludes_golden_files() -> None:
     }
     # SwiftPM does not warn of these.
     assert unused == {"swift-async-algorithms", "swift-configuration", "async-http-client"}
-    assert manifest.count('excluding: ["Golden"]') == len([*ROOT.glob("Tests/*Tests/Golden")])
+    assert manifest.count('excluding: ["Golden"]') == len([*ROOT.glob("Tests/*/*Tests/Golden")])

@@ -5,7 +5,9 @@ import signal
 import subprocess
 from pathlib import Path
 
-REPORT = Path(__file__).resolve().parents[1] / "line_coverage.py"
+from support.paths import ROOT
+
+REPORT = ROOT / "Tests/line_coverage.py"
 PROGRAM = """\
 import Glibc
 func act(_ count: Int32) {

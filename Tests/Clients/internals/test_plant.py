@@ -262,8 +262,8 @@ def test_the_package(repository):
     assert "nonisolated(unsafe) public var plantedBug = 0" in number
     assert '(1, "mute", "model",' in number
     repository.write("Tests/Mutants/Runner/main.swift", "run()\n")
-    repository.write("Tests/RaftTests/ModelState.swift", "struct ModelState {}\n")
-    repository.write("Tests/RaftTests/ModelTests.swift", "import Testing\n")
+    repository.write("Tests/Core/RaftTests/ModelState.swift", "struct ModelState {}\n")
+    repository.write("Tests/Core/RaftTests/ModelTests.swift", "import Testing\n")
     assert '"mutants"' in repository.plant("Package.swift")
     runner = repository.out / "Sources/Runner"
     assert (runner / "main.swift").read_text() == "run()\n"

@@ -5,7 +5,9 @@ import os
 import subprocess
 from pathlib import Path
 
-SCRIPT = Path(__file__).parents[2] / "Packaging/clang"
+from support.paths import ROOT
+
+SCRIPT = ROOT / "Packaging/clang"
 PUBLIC = ["asn1", "bn", "bytestring", "digest", "err", "evp", "mem", "obj", "rand", "x509"]
 
 

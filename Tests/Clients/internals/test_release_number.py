@@ -1,11 +1,10 @@
 """The file VERSION has the release's number."""
 
 import re
-from pathlib import Path
 
 from support.demo import run
+from support.paths import ROOT
 
-ROOT = Path(__file__).parents[2]
 VERSION = (ROOT / "VERSION").read_text().strip()
 
 

@@ -6,8 +6,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-in_neither = runpy.run_path(str(HERE.parent / "tiers.py"))["in_neither"]
+from support.paths import CLIENTS
+
+in_neither = runpy.run_path(str(CLIENTS.parent / "tiers.py"))["in_neither"]
 
 FILES = {
     "conftest.py": """
@@ -42,7 +43,7 @@ def run_tier(project: Path, tier: str) -> list[str]:
     records = project / "records" / ("long" if tier == "virtual" else tier)
     records.mkdir(parents=True, exist_ok=True)
     options = [f"--tier={tier}", f"--records={records}", "--disable-plugin-autoload"]
-    variables = os.environ | {"PYTHONPATH": str(HERE)}
+    variables = os.environ | {"PYTHONPATH": str(CLIENTS)}
     subprocess.run(
         [sys.executable, "-m", "pytest", *options], cwd=project, env=variables, check=True
     )

@@ -10,10 +10,11 @@ import pytest
 import yaml
 from support.chaos import SCENARIOS, VIRTUAL_SECONDS_MAX
 from support.demo import run
+from support.paths import ROOT
 
 pytestmark = [pytest.mark.long, pytest.mark.virtual]
 
-RULES = Path(__file__).parents[2] / "Packaging/monitoring/alerts.yaml"
+RULES = ROOT / "Packaging/monitoring/alerts.yaml"
 
 # A scenario's faults are short, as a healed one should wake no operator: here they last.
 SCENARIO_ALERTS = {

@@ -10,17 +10,17 @@ import pytest
 from playwright.sync_api import Browser, expect
 from support.browser import inspect, visitor
 from support.cluster import pay
+from support.deadlines import skip_time, started
 from support.demo import Demo, run
 from support.money import Merchant, breaks, operate
 from support.operator_console import running_console
+from support.processor_books import cluster_at, settle
 from support.processors import ProcessorDemo, notify, running_processor
+from support.settlement import Clerk
+from support.silent_bank import SilentBank
 from support.site import Site, SiteCluster, must
+from support.splits import move_twice, moving_merchant
 from support.waiting import eventually
-from test_bank_orders import SilentBank
-from test_deadlines import skip_time, started
-from test_processor_books import cluster_at, settle
-from test_settlement import Clerk
-from test_split_money import move_twice, moving_merchant
 
 pytestmark = pytest.mark.long
 

@@ -1,32 +1,14 @@
 """A value list, a report, a saved chart and a reported card through a split and a restore."""
 
-from typing import Any
-
 import requests
-import stripe
 from support.console import Person, Visitor
 from support.demo import address
+from support.shared_cards import FRAUD, attempt
 from support.site import Site, SiteCluster, must
+from support.splits import client, movable_merchant
 from support.waiting import eventually
-from test_shared_cards import FRAUD, attempt
 
 EVE = "eve@example.com"
-
-
-def client(cluster: SiteCluster, key: str) -> Any:
-    bases = {"api": address(cluster.nodes[0]["http"])}
-    return stripe.StripeClient(key, base_addresses=bases, max_network_retries=5).v1
-
-
-def movable_merchant(cluster: SiteCluster) -> tuple[str, str, list[object]]:
-    """Its id, its key, and the arguments of a split that takes it to a new shard."""
-    while True:
-        made = must("merchants", "create", "--name", "Shop", *cluster.asked)
-        slot = int(made["merchant"]["id"].removeprefix("acct_")[:3], 32)
-        for shard in cluster.page(cluster.names[0])["shards"]:
-            first, last = map(int, shard["slots"].split("-"))
-            if first < slot <= last:
-                return made["merchant"]["id"], made["secret_key"], [shard["shard"], "--at", slot]
 
 
 def test_they_move_with_their_merchant_and_come_back_from_a_backup(site: Site) -> None:

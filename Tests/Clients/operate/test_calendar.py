@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 from support.demo import binary
+from support.go_live import PREPARATION, rehearsed_on_one_machine
 from support.machines import Network, commands, write_package
 from support.site import THREE, Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_go_live import PREPARATION, rehearsed_on_one_machine
 
 pytestmark = pytest.mark.long
 

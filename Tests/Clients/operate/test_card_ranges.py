@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 import stripe
 import yaml
-from support.site import THREE, Site, SiteCluster, must, refused, running_site
+from support.live_cards import card, live_cluster, pay
+from support.site import SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
 TABLE = """Range low;Range high;Country;Funding;Product
@@ -18,25 +19,6 @@ TABLE = """Range low;Range high;Country;Funding;Product
 """
 # Enough for three pieces.
 FILLING = "".join(f"{52_000_000 + 2 * row};;US;credit;\n" for row in range(17_000))
-PRICES = [
-    {"origin": ["domestic"], "funding": ["debit"], "basis_points": 20},
-    {"origin": ["regional"], "basis_points": 100},
-    {"origin": ["international"], "basis_points": 300},
-]
-ROUTING = {
-    "strategy": "cheapest",
-    "costs": [
-        {"link": "home", "basis_points": 150, "cards": PRICES},
-        {"link": "abroad", "basis_points": 200},
-    ],
-}
-
-
-def card(prefix: str) -> dict[str, Any]:
-    body = prefix.ljust(15, "1")
-    doubled = (sum(divmod(int(it) * (2 - at % 2), 10)) for at, it in enumerate(body))
-    number = body + str(-sum(doubled) % 10)
-    return {"number": number, "exp_month": 12, "exp_year": 2034, "cvc": "123"}
 
 
 def facts(shown: Any) -> tuple[str | None, str, str | None]:
@@ -54,19 +36,6 @@ def make_pack(cluster: SiteCluster, name: str, table: str, *options: str) -> tup
     return file, made["pack"]["id"]
 
 
-def live_cluster(site: Site) -> SiteCluster:
-    """Three nodes with two live links, and a live key of a merchant in Germany."""
-    link = {"mode": "live", "address": f"127.0.0.1:{site.port}"}
-    links = [link | {"name": name} for name in ("home", "abroad")]
-    cluster = SiteCluster(site, *THREE, links=links, banks=None, merchants=[], routing=ROUTING)
-    cluster.start()
-    made = must("merchants", "create", "--name", "Shop", "--country", "DE", *cluster.asked)
-    cluster.key = must("keys", "create", made["merchant"]["id"], "--live", *cluster.asked)[
-        "secret_key"
-    ]
-    return cluster
-
-
 @pytest.fixture(scope="module")
 def shop(module_path: Path) -> Iterator[tuple[SiteCluster, str]]:
     """With a pack, and its id."""
@@ -77,12 +46,6 @@ def shop(module_path: Path) -> Iterator[tuple[SiteCluster, str]]:
         installed = must("packs", "install", file, *cluster.asked)
         assert installed["nodes_behind"] == installed["silent_nodes"] == []
         yield cluster, name
-
-
-def pay(cluster: SiteCluster, prefix: str, **changes: Any) -> stripe.PaymentIntent:
-    data = {"type": "card", "card": card(prefix)}
-    sale = {"amount": 10_000, "currency": "eur", "confirm": True, "expand": ["latest_charge"]}
-    return cluster.v1.payment_intents.create({**sale, "payment_method_data": data, **changes})
 
 
 def test_every_node_gives_a_card_its_range(shop: tuple[SiteCluster, str]) -> None:

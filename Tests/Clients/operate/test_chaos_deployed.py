@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 from support.chaos import broken
-from support.machines import PREPARATION, ROOT, Network, commands, write_package
+from support.machines import PREPARATION, Network, commands, write_package
+from support.paths import ROOT
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="needs root")]
 

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from support.chaos import broken, play
+from support.chaos import allow, broken, play, scenario
 from support.demo import Demo, binary, run
 from support.waiting import eventually
 
@@ -29,15 +29,6 @@ LONG_PAUSE = "fault: pause, target: node 2, at: 1s, for: 100s"
 def own_runs(tmp_path, monkeypatch):
     """`sunny chaos abort` finds only the runs of this test."""
     monkeypatch.setenv("TMPDIR", str(tmp_path))
-
-
-def scenario(folder, seconds, *steps):
-    path = folder / "mine.yaml"
-    path.write_text(
-        f"about: a\nexpect: b\nload: {{duration: {seconds}s}}\nrecovery: 1min\nsteps:\n"
-        + "".join(f"- {{{step}}}\n" for step in steps)
-    )
-    return path
 
 
 def state(pid):
@@ -150,22 +141,6 @@ def running(module_path):
         demo.assert_reconciled()
     finally:
         demo.stop()
-
-
-def allow(demo, value):
-    def look():
-        done = run("cluster", "flags", "set", "chaos", value, "--dir", demo.folder)
-        assert done.returncode == 0, done.stderr
-        for node in demo.nodes:
-            done = run("cluster", "status", "--admin", node["admin"], "--output", "json")
-            assert done.stdout, done.stderr
-            page = json.loads(done.stdout)
-            flags = {flag["name"]: flag["is_on"] for flag in page["flags"]}
-            assert page["is_ready"]
-            assert flags["chaos"] == (value == "on")
-        return True
-
-    eventually(look, within=60)
 
 
 @pytest.mark.parametrize(

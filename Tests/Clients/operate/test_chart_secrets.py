@@ -13,11 +13,12 @@ import kubernetes_validate
 import pytest
 import yaml
 from support.demo import binary
+from support.paths import ROOT
 from support.site import must
 
 pytestmark = pytest.mark.long
 
-PACK = Path(__file__).resolve().parents[2] / "Packaging/kubernetes/pack.py"
+PACK = ROOT / "Packaging/kubernetes/pack.py"
 
 
 @pytest.fixture

@@ -2,37 +2,23 @@
 
 import re
 from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 import stripe
+from support.deadlines import skip_time, started
 from support.demo import run
-from support.money import Merchant, breaks, operate
+from support.money import Merchant, breaks
 from support.processors import ProcessorDemo
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
 
-@contextmanager
-def started(demo: ProcessorDemo) -> Iterator[ProcessorDemo]:
-    """Its books need not agree in the end."""
-    try:
-        demo.start()
-        yield demo
-    finally:
-        demo.stop()
-
-
 @pytest.fixture
 def adyen_demo(tmp_path: Path) -> Iterator[ProcessorDemo]:
     with started(ProcessorDemo(tmp_path / "demo", "adyen")) as demo:
         yield demo
-
-
-def skip_time(demo: ProcessorDemo, time: str) -> None:
-    operate(demo, "clock", "advance", time, "--wait", 0)
 
 
 def test_money_that_no_batch_has_is_a_break_until_the_batch_comes(

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from support.demo import START_SECONDS, Demo, binary, run
-from support.machines import ROOT
 from support.made_cluster import free_ports
+from support.paths import ROOT
 from support.processors import notify, running_processor
 from support.site import THREE, SiteCluster, must, refused, running_site
 from support.waiting import eventually

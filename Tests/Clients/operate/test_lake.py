@@ -13,22 +13,21 @@ from typing import Any
 
 import pytest
 import stripe
-from bench_firewall import exchange, payment
-from pyarrow.parquet import ParquetFile
 from support import wire
+from support.chaos import FAULTS, allow, scenario
 from support.cluster import pay
+from support.debits import awaited, debit
 from support.demo import Demo, binary, run
+from support.jurisdictions import TwoJurisdictions
+from support.lake import export, present, signed_rows
 from support.lake_engines import clickhouse, duckdb
 from support.load import Load
 from support.money import Merchant, advance, operate
+from support.paced_requests import exchange, payment
 from support.processors import ProcessorDemo, running_demo
 from support.site import Site, SiteCluster, must, refused
+from support.splits import move_twice, moving_merchant
 from support.waiting import eventually
-from test_chaos_processes import allow, scenario
-from test_debits import awaited, debit
-from test_jurisdictions import TwoJurisdictions
-from test_released import FAULTS
-from test_split_money import move_twice, moving_merchant
 
 pytestmark = pytest.mark.long
 
@@ -40,30 +39,6 @@ SHOWN = {
     "payouts": ["status", "automatic"],
     "balance_transactions": ["type", "reporting_category", "fee", "net"],
 }
-
-
-def signed_rows(table: Path) -> list[dict[str, Any]]:
-    """As `delta_rows`, without a process for each look."""
-    entries = sorted(table.glob("_delta_log/*.json"))
-    assert entries
-    actions = [json.loads(line) for it in entries for line in it.read_text().splitlines()]
-    added, removed = (
-        {it[kind]["path"] for it in actions if kind in it} for kind in ("add", "remove")
-    )
-    files = [ParquetFile(table / name).read(use_threads=False) for name in added - removed]
-    return [row for file in files for row in file.to_pylist()]
-
-
-def present(table: Path) -> dict[str, dict[str, Any]]:
-    """Fails for a row that comes twice, or that is taken back in another form."""
-    rows: dict[str, dict[str, Any]] = {}
-    for row in sorted(signed_rows(table), key=lambda it: (it["version"], it["sign"])):
-        del row["version"]
-        if row.pop("sign") == 1:
-            assert rows.setdefault(row["id"], row) is row
-        else:
-            assert rows.pop(row["id"]) == row
-    return rows
 
 
 def equals_api(lake: Path, v1: Any) -> bool:
@@ -92,19 +67,6 @@ def equals_ledger(lake: Path, shops: list[Any]) -> bool:
         sums = engine(lake / "balance_transactions", query)
         assert {it["currency"]: int(it["total"]) for it in sums} == dict(ledger)
     return True
-
-
-def export(*options: object) -> Path:
-    """Repeats after "not now": a new cluster has its version after a moment."""
-
-    def attempt() -> subprocess.CompletedProcess[str]:
-        done = run("lake", "export", "--once", *options, "-o", "json", timeout=300)
-        assert done.returncode != 75, done.stderr
-        return done
-
-    done = eventually(attempt, within=60)
-    assert done.returncode == 0, done.stderr
-    return Path(json.loads(done.stdout)["lake"])
 
 
 def states(*options: object) -> set[str]:

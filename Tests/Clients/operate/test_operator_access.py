@@ -1,8 +1,6 @@
 """Signed reads of payments, and single sign-on of the operators' console at Glewlwyd."""
 
 import json
-import secrets
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -11,8 +9,6 @@ from urllib.parse import urlsplit
 
 import pytest
 import yaml
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Route, expect
 from support import wire
 from support.browser import inspect, running_browser, visitor
@@ -20,6 +16,7 @@ from support.cluster import pay
 from support.glewlwyd import Glewlwyd, glewlwyd
 from support.made_cluster import free_ports
 from support.operator_console import OperatorConsole, Session, running_console
+from support.signed_reads import signed
 from support.vault import OperatedCluster, must, refusal
 from support.waiting import eventually
 
@@ -48,18 +45,6 @@ def payment(cluster: OperatedCluster) -> str:
 
 def read(cluster: OperatedCluster, target: str, headers: dict[str, str]) -> wire.Answer:
     return wire.send(f"http://{cluster.nodes[0]['admin']}", "GET", target, None, headers)
-
-
-def signed(cluster: OperatedCluster, request: str, at: int = 0) -> dict[str, str]:
-    folder, nonce, at = cluster.reader(), secrets.token_hex(8), at or int(time.time() * 1000)
-    name = cluster.page("eu-1")["cluster"]
-    text = f"request of an operator\ncluster {name}\nnode eu-1\nat {at}\nnonce {nonce}\n{request}"
-    key: Any = serialization.load_pem_private_key((folder / "operator.key").read_bytes(), None)
-    signature = key.sign(text.encode(), ec.ECDSA(hashes.SHA256()))
-    return {
-        "Sunny-Operator-Certificate": (folder / "operator.crt").read_bytes().hex(),
-        "Sunny-Operator-Signature": f"{at} {nonce} {signature.hex()}",
-    }
 
 
 def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str) -> None:

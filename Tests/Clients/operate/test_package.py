@@ -20,11 +20,11 @@ import yaml
 from support import cards
 from support.demo import binary, run
 from support.made_cluster import free_ports
+from support.paths import ROOT
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
-ROOT = Path(__file__).resolve().parents[2]
 MIRROR = os.environ.get("DEBIAN_MIRROR", "http://deb.debian.org/debian")
 # A worker's own network has no way to the mirror.
 ONLINE = ["nsenter", "--net", f"--target={os.getppid()}"]

@@ -12,10 +12,10 @@ from support.cluster import pay
 from support.demo import binary, run
 from support.hooks import hook_server
 from support.node import running_gateway, write_configuration
+from support.processor_tls import behind_tls
 from support.processors import ProcessorDemo
 from support.proxy import CREDENTIALS, running_proxy
 from support.waiting import eventually
-from test_processor_tls import behind_tls
 
 pytestmark = pytest.mark.long
 

@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 from support.demo import run
+from support.restores import adopt_line, lost_after, opened
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_restore_window import adopt_line, lost_after, opened
 
 pytestmark = pytest.mark.long
 

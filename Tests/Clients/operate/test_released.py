@@ -18,14 +18,14 @@ from typing import Any
 
 import pytest
 from support.amounts import next_amount
+from support.chaos import FAULTS
 from support.demo import Demo, binary, run
+from support.paths import CLIENTS, ROOT
 from support.site import must
 from support.waiting import eventually
 
-ARCHIVES = Path(__file__).parent / "released"
+ARCHIVES = CLIENTS / "released"
 RELEASES = [line.split() for line in (ARCHIVES / "releases.txt").read_text().splitlines()[1:]]
-ROOT = Path(__file__).parents[2]
-FAULTS = ROOT / "Sources/Simulation/CFaults/library.txt"
 DAY = 86_400
 
 

@@ -4,11 +4,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.processor_books import cluster_at
 from support.processors import running_processor
+from support.restores import adopt_line, lost_after, opened
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_processor_books import cluster_at
-from test_restore_window import adopt_line, lost_after, opened
 
 pytestmark = pytest.mark.long
 

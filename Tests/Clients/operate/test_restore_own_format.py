@@ -5,9 +5,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.restores import lost_after, opened
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_restore_window import lost_after, opened
 
 pytestmark = pytest.mark.long
 

@@ -7,12 +7,12 @@ from urllib.parse import urlsplit
 
 import pytest
 import stripe
+from support.cardholder import RETURN, answer
+from support.deferral import opt_in, outcome
 from support.device import Device
+from support.restores import adopt_line, lost_after
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_authentication import RETURN, answer
-from test_deferral import opt_in, outcome
-from test_restore_window import adopt_line, lost_after
 
 pytestmark = pytest.mark.long
 

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 import stripe
+from support.adyen_shop import browse
+from support.processor_books import cluster_at
+from support.processor_methods import terms
 from support.processors import Processor, running_processor
+from support.restores import lost_after, opened
 from support.site import Site
 from support.waiting import eventually
-from test_adyen import browse
-from test_processor_books import cluster_at
-from test_processor_methods import terms
-from test_restore_window import lost_after, opened
 
 pytestmark = pytest.mark.long
 

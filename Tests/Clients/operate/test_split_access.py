@@ -8,9 +8,9 @@ from support.console import Authenticator, Person, invite
 from support.demo import Demo
 from support.money import operate
 from support.odd_provider import OddProvider, odd_provider
+from support.single_sign_on import Attempt, member, terms
+from support.splits import move_twice, moving_merchant
 from support.waiting import eventually
-from test_single_sign_on import Attempt, member, terms
-from test_split_money import move_twice, moving_merchant
 
 
 def test_access_follows_its_merchant(tmp_path: Path) -> None:

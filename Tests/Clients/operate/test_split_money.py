@@ -4,32 +4,14 @@ from pathlib import Path
 
 import pytest
 from support.demo import Demo
-from support.money import Merchant, advance, breaks, operate
+from support.money import advance, breaks
+from support.pix import FEE, Code, close_the_day
 from support.processors import ProcessorDemo, running_demo
+from support.settlement import listing, sums
+from support.splits import move_twice, moving_merchant
 from support.waiting import eventually
-from test_foreign_files import listing, sums
-from test_pix import FEE, Code, close_the_day
 
 pytestmark = pytest.mark.long
-
-
-def moving_merchant(demo: Demo) -> Merchant:
-    """One that is not in the first slots of its shard."""
-    while slot_of(shop := Merchant(demo, "manual")) % 1024 < 2:
-        pass
-    return shop
-
-
-def slot_of(shop: Merchant) -> int:
-    return int(shop.id.removeprefix("acct_")[:3], 32)
-
-
-def move_twice(demo: Demo, shop: Merchant) -> None:
-    """Takes the merchant to a grandchild of its founding shard."""
-    status = eventually(lambda: operate(demo, "cluster", "status"))
-    count, slot = len(status["shards"]), slot_of(shop)
-    operate(demo, "cluster", "split", slot * count // 32_768, "--at", slot - 1)
-    operate(demo, "cluster", "split", count, "--at", slot)
 
 
 def test_a_payer_pays_after_the_split(tmp_path: Path) -> None:

@@ -4,7 +4,6 @@ import json
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
-from pathlib import Path
 
 import pytest
 import requests
@@ -12,10 +11,10 @@ from support.amounts import next_amount
 from support.collector import Collector
 from support.demo import binary, run
 from support.made_cluster import free_ports
+from support.paths import ROOT
 from support.site import THREE, SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
-ROOT = Path(__file__).parents[2]
 TOKEN = "the-token-of-prometheus"
 
 

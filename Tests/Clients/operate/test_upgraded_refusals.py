@@ -6,14 +6,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.collection import Member, give_mandate
+from support.debits import IBAN, intercepted, play
 from support.demo import Demo
+from support.links import Link
 from support.money import Merchant, advance, operate
 from support.processors import KINDS, ProcessorDemo, running_demo
+from support.radar import COUNTRIES, attempt, rules
 from support.waiting import eventually
-from test_collection import Member, give_mandate
-from test_debits import IBAN, intercepted, play
-from test_link_accounts import Link
-from test_radar import COUNTRIES, attempt, rules
 
 pytestmark = pytest.mark.long
 

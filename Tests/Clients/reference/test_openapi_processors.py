@@ -9,9 +9,14 @@ import stripe
 from support import cards
 from support.customer import RETURN, act
 from support.money import breaks, operate
+from support.openapi import (
+    PAY,
+    Caller,
+    sale,
+    served,  # noqa: F401
+)
 from support.processors import KINDS, ONLY, ProcessorDemo, running_demo
 from support.waiting import eventually
-from test_openapi import PAY, Caller, sale, served  # noqa: F401
 
 CARD = {"number": cards.VISA, "exp_month": "12", "exp_year": "2034", "cvc": "123"}
 RESULT = {

@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 import stripe
+from support.paths import ROOT
 
-OPENAPI = Path(__file__).parents[2] / "Sources/Server/MerchantAPI/openapi"
+OPENAPI = ROOT / "Sources/Server/MerchantAPI/openapi"
 # Shorter runs, such as "the id of the customer", are common to any two texts on payments.
 COPIED_WORD_COUNT = 8
 

@@ -22,8 +22,8 @@ from support.browser import inspect, visitor
 from support.demo import Demo, address, binary, run
 from support.hooks import hook_server
 from support.money import Merchant, operate
+from support.paths import ROOT
 
-ROOT = Path(__file__).parents[2]
 REFERENCES = ROOT / "Packaging/references"
 OPENAPI = ROOT / "Sources/Server/MerchantAPI/openapi"
 
@@ -164,7 +164,7 @@ def test_the_example_calls_work_and_the_example_responses_fit_their_schemas(
     if os.environ.get("SUNNY_RECORD") == "1":
         made = {name: {"value": answers[f"create{name}"]} for name in SHOWN}
         text = yaml.safe_dump({"components": {"examples": made}}, sort_keys=False)
-        head = "# Responses to the example calls, recorded by Tests/Clients/test_references.py.\n"
+        head = "# Responses to the example calls, recorded by Tests/Clients/reference/test_references.py.\n"
         (OPENAPI / "examples.yaml").write_text(
             head + text.replace(demo.base, "https://pay.example")
         )

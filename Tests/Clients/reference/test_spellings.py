@@ -4,14 +4,13 @@ import json
 import re
 import shlex
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 from support.demo import Demo, run
+from support.paths import CLIENTS, ROOT
 from support.site import Site, SiteCluster, must, refused
 
-ROOT = Path(__file__).parents[2]
 Commands = dict[str, dict[str, Any]]
 
 SECONDS = {"ms": 0.001, "s": 1, "min": 60, "h": 3600, "d": 86_400}
@@ -102,7 +101,7 @@ def check_released_option(path: str, word: str, present: dict[str, dict[str, Any
 
 
 def test_the_released_command_line_is_still_accepted(commands: Commands) -> None:
-    lines = (Path(__file__).parent / "released/commands.txt").read_text().splitlines()[2:]
+    lines = (CLIENTS / "released/commands.txt").read_text().splitlines()[2:]
     assert len(lines) > 200
     for line in lines:
         path, _, arguments = line.partition(":")

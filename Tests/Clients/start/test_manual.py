@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from support.machines import PREPARATION, ROOT, Network, commands, write_package
+from support.machines import PREPARATION, Network, commands, write_package
+from support.paths import ROOT
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long

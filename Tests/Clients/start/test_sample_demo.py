@@ -14,38 +14,12 @@ from playwright.sync_api import Browser, Page, expect
 from support.browser import inspect, visitor
 from support.charts import DUCKDB
 from support.checkout import submit
-from support.demo import Demo, run
 from support.sample import check_sample, interrupt_sample
+from support.sample_demo import SLOW_SECONDS, SampleDemo, new_tab, press
 
 pytestmark = pytest.mark.long
 
 LAPTOP, PHONE = (1366, 768), (390, 844)
-# A start, and the minute in which an interrupted payment is reversed.
-SLOW_SECONDS = 150
-
-
-class SampleDemo(Demo):
-    link: str
-    warnings: str
-
-    def start(self) -> "SampleDemo":
-        done = run("demo", "--sample", "--dir", self.folder, "--detach", timeout=SLOW_SECONDS)
-        assert done.returncode == 0, done.stderr
-        assert len((done.stderr + done.stdout).splitlines()) <= 25
-        [self.link] = re.findall(r"http://\S+#\S+", done.stdout)
-        self.warnings = done.stderr
-        return self
-
-    @property
-    def origin(self) -> str:
-        return self.link.partition("/start")[0]
-
-    def signed_in(self) -> requests.Session:
-        session = requests.Session()
-        session.headers["Origin"] = self.origin
-        answer = session.post(f"{self.origin}/api/sign-in", json={"code": self.link.split("=")[1]})
-        session.headers["Sunny-Console-Proof"] = answer.json()["proof"]
-        return session
 
 
 @pytest.fixture(scope="module")
@@ -64,16 +38,6 @@ def review(page: Page, name: str) -> None:
         page.set_viewport_size({"width": width, "height": height})
         inspect(page, f"demo-{name}-{width}")
         assert page.evaluate("document.documentElement.scrollWidth") <= width
-
-
-def press(page: Page, name: str) -> None:
-    page.get_by_role("button", name=name, exact=True).click()
-
-
-def new_tab(page: Page, name: str) -> Page:
-    with page.context.expect_page() as opened:
-        page.get_by_text(name, exact=True).click()
-    return opened.value
 
 
 def test_the_merchant_has_a_month_of_business(sample: SampleDemo) -> None:

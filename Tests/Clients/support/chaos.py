@@ -1,12 +1,14 @@
 """Plays chaos scenarios, and reads their verdicts."""
 
 import json
-from pathlib import Path
 from typing import Any
 
 from support.demo import run
+from support.paths import ROOT
+from support.waiting import eventually
 
-SCENARIOS = Path(__file__).parents[3] / "Chaos"
+FAULTS = ROOT / "Sources/Simulation/CFaults/library.txt"
+SCENARIOS = ROOT / "Chaos"
 # Tests in virtual time run at the lowest priority, and may wait for all others to end.
 VIRTUAL_SECONDS_MAX = 3600
 
@@ -27,3 +29,28 @@ def broken(verdict: dict[str, Any]) -> list[str]:
         *[f"{one['what']}: {one.get('value')}" for one in verdict["figures"] if not one["is_kept"]],
         *[f"{step['name']} had no effect" for step in verdict["steps"] if "evidence" not in step],
     ]
+
+
+def scenario(folder, seconds, *steps):
+    path = folder / "mine.yaml"
+    path.write_text(
+        f"about: a\nexpect: b\nload: {{duration: {seconds}s}}\nrecovery: 1min\nsteps:\n"
+        + "".join(f"- {{{step}}}\n" for step in steps)
+    )
+    return path
+
+
+def allow(demo, value):
+    def look():
+        done = run("cluster", "flags", "set", "chaos", value, "--dir", demo.folder)
+        assert done.returncode == 0, done.stderr
+        for node in demo.nodes:
+            done = run("cluster", "status", "--admin", node["admin"], "--output", "json")
+            assert done.stdout, done.stderr
+            page = json.loads(done.stdout)
+            flags = {flag["name"]: flag["is_on"] for flag in page["flags"]}
+            assert page["is_ready"]
+            assert flags["chaos"] == (value == "on")
+        return True
+
+    eventually(look, within=60)

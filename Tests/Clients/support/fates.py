@@ -13,9 +13,9 @@ from typing import Any, Literal, Union, get_args, get_origin
 import stripe
 from typing_extensions import is_typeddict
 
+from support.paths import ROOT
 from support.sdk_parameters import members
 
-ROOT = Path(__file__).parents[3]
 DECLARATIONS = ROOT / "Sources/Server/MerchantAPI/Fates"
 
 # Addresses that the SDK's services lack, and the route whose parameters each takes.

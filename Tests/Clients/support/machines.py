@@ -14,8 +14,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from support.demo import binary
+from support.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 PATH = "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # Ends the loops of a page that wait for something.
 SCRIPT_SECONDS = 600

@@ -14,9 +14,8 @@ import stripe
 from playwright.sync_api import Locator, Page, expect
 
 from support.cards import VISA
+from support.paths import ROOT
 from support.waiting import eventually
-
-ROOT = Path(__file__).parents[3]
 
 
 @cache

@@ -21,7 +21,7 @@ enum GoldenVectors {
     private static let header = """
         # Golden vectors, version 1 of the binary forms. What stands in logs and databases has these
         # forms: an event's or a state's line changes only with a new version of its envelope.
-        # Tests/PaymentsTests/GoldenVectors.swift says what the lines are; a run with
+        # Tests/Core/PaymentsTests/GoldenVectors.swift says what the lines are; a run with
         # SUNNY_RECORD=1 writes them.
 
         """

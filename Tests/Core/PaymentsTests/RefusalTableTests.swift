@@ -8,7 +8,7 @@ struct RefusalTableTests {
     @Test("the manual has the rows of the schemes' codes")
     func manual() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/reference/money/refusals.md")
+            .appending(path: "../../../docs/reference/money/refusals.md")
         let text = try String(contentsOf: page, encoding: .utf8)
         for (codes, row) in RefusalRow.ofCodes {
             let retry =

@@ -19,7 +19,7 @@ struct StateTableTests {
 
     /// The lines of the table: four columns, two or more blanks between them.
     private static func rows() throws -> [Row] {
-        let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+        let folder = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
         let source = try String(
             contentsOfFile: "/\(folder)/Sources/Core/Payments/Payments/Payment.swift",
             encoding: .utf8)

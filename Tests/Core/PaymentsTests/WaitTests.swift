@@ -24,7 +24,7 @@ struct WaitTests {
 
     /// The cells of the manual's table whose first column has this title.
     private static func rows(under title: String) throws -> [[String]] {
-        let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+        let folder = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
         let page = "/\(folder)/docs/reference/money/deadlines.md"
         let text = try String(contentsOfFile: page, encoding: .utf8)
         return text.split(separator: "\n").drop { !$0.hasPrefix("| \(title) ") }.dropFirst(2)

@@ -131,7 +131,7 @@ struct LoadingTests {
     @Test("the manual's dialect loads, and the manual names every fact")
     func manual() throws {
         let file = URL(filePath: #filePath)
-            .appending(path: "../../../docs/reference/links/dialects.md").standardized
+            .appending(path: "../../../../docs/reference/links/dialects.md").standardized
         let manual = try String(contentsOf: file, encoding: .utf8)
         let example = try #require(
             manual.components(separatedBy: "```").first { $0.hasPrefix("yaml\nframe:") })

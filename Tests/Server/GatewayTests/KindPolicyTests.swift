@@ -4,6 +4,7 @@ import Gateway
 import Lifecycle
 import Payments
 import Primitives
+import Recovery
 import Risk
 import StateStore
 import Testing
@@ -204,7 +205,7 @@ import Topology
             "| " + ([$0.names.joined(separator: ", ")] + $0.cells).joined(separator: " | ") + " |"
         }
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/reference/cluster/stored-data.md").standardized
+            .appending(path: "../../../docs/reference/cluster/stored-data.md").standardized
         var lines = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "\n")
         let head = "| kind | restore | split | retention | erasure | card numbers |"
         let first = try #require(lines.firstIndex(of: head)) + 2

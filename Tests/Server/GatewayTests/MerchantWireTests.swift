@@ -12,7 +12,7 @@ import Testing
     private static let header = """
         # Version 1 of what nodes ask each other for merchants, in hexadecimal. A line changes only
         # with a new version of MerchantAsk or MerchantAnswer, because nodes of two releases talk to
-        # each other. A run with SUNNY_RECORD=1 writes it from Tests/GatewayTests.
+        # each other. A run with SUNNY_RECORD=1 writes it from Tests/Server/GatewayTests.
 
         """
 

@@ -6,7 +6,7 @@ import Testing
 
 struct APIVersionTests {
     private static let page = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../docs/reference/api/versions.md")
+        .appending(path: "../../../docs/reference/api/versions.md")
 
     @Test("the manual's table is the list of changes; SUNNY_RECORD=1 writes it")
     func manual() throws {

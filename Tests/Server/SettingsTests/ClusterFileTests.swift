@@ -363,7 +363,7 @@ func readsTemplate() throws {
 }
 
 private let exampleFolder =
-    "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/") + "/ClusterConfigs"
+    "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/ClusterConfigs"
 
 private func example(_ name: String) throws(CommandFailure) -> NodeFile {
     let path = "\(exampleFolder)/\(name)"

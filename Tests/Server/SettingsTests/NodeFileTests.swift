@@ -199,7 +199,7 @@ func refusesWebLink(keys: String, words: String) throws {
 
 @Test("The example of a single node is right")
 func readsExample() throws {
-    let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+    let folder = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
     let path = "/\(folder)/ClusterConfigs/single.yaml"
     let file = try NodeFile(path: path, text: contents(of: path))
     #expect(file.configuration.name == "node-1")

@@ -53,8 +53,8 @@ struct Control: Encodable {
 
     static let all = DataControls.all + AccessControls.all + OversightControls.all
 
-    /// - Parameter tests: `vault::a_key` for `test_a_key` in the client tests `test_vault.py`, and
-    ///   `VaultTests/KeyFileTests::reopen` for a Swift test.
+    /// - Parameter tests: `operate/vault::a_key` for `test_a_key` in the client tests
+    ///   `operate/test_vault.py`, and `System/VaultTests/KeyFileTests::reopen` for a Swift test.
     init(
         _ id: String, _ title: String, _ soc1: Objective, _ soc2: String, _ iso27001: String,
         checks: [Check] = [], tests: [String] = [], duty: String? = nil, gap: String? = nil
@@ -63,9 +63,10 @@ struct Control: Encodable {
         (self.soc1, self.soc2, self.iso27001) = (soc1, soc2, iso27001)
         (self.duty, self.gap) = (duty, gap)
         self.tests = tests.map {
-            $0.contains("/")
+            $0.contains("Tests/")
                 ? "Tests/" + $0.replacing("::", with: ".swift::")
-                : "Tests/Clients/test_" + $0.replacing("::", with: ".py::test_")
+                : "Tests/Clients/"
+                    + $0.replacing("/", with: "/test_").replacing("::", with: ".py::test_")
         }
     }
 

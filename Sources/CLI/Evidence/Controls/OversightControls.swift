@@ -5,7 +5,8 @@ enum OversightControls {
     static let all: [Control] = [
         Control(
             "10.2.1.2", "Administrators' acts are logged", .operations, "CC7.2", "8.15",
-            checks: [.signedChanges], tests: ["accounts::changes_are_logged_with_their_operator"],
+            checks: [.signedChanges],
+            tests: ["operate/accounts::changes_are_logged_with_their_operator"],
             duty: "Log SSH too: reads, and repairs while the log has no leader, leave no line."),
         Control(
             "10.2.1.3", "Reading the audit log is logged", .operations, "CC7.2", "8.15",
@@ -16,15 +17,15 @@ enum OversightControls {
         Control(
             "10.2.1.5", "Changes of credentials are logged", .operations, "CC7.2", "8.15",
             tests: [
-                "lifecycle::a_revoked_operator_changes_nothing_at_any_node",
-                "evidence::team_members_are_counted_and_their_changes_logged",
+                "operate/lifecycle::a_revoked_operator_changes_nothing_at_any_node",
+                "comply/evidence::team_members_are_counted_and_their_changes_logged",
             ], duty: "Log the issue of operators' certificates, which needs no node."),
         Control(
             "10.2.2", "A line has person, act, time, result, origin and object", .operations,
             "CC7.2", "8.15",
             tests: [
-                "console::a_refund_that_is_sent_twice_is_made_once_and_logged",
-                "evidence::team_members_are_counted_and_their_changes_logged",
+                "integrate/console::a_refund_that_is_sent_twice_is_made_once_and_logged",
+                "comply/evidence::team_members_are_counted_and_their_changes_logged",
             ], duty: "An operator's origin is in the log of SSH."),
         Control(
             "10.3.1", "Only entitled people read the audit log", .access, "CC6.1", "8.15",
@@ -34,7 +35,8 @@ enum OversightControls {
             checks: [.backups], duty: "Protect the destination, as by Object Lock."),
         Control(
             "10.3.4", "A change of the audit log is noticed", .operations, "CC7.2", "5.33",
-            checks: [.auditChain], tests: ["console::a_log_that_was_cut_or_written_anew_is_found"],
+            checks: [.auditChain],
+            tests: ["integrate/console::a_log_that_was_cut_or_written_anew_is_found"],
             duty: "Run sunny audit --verify often, and alert on its exit code."),
         Control(
             "10.4.1", "Security logs are reviewed each day", .operations, "CC7.2", "8.16",
@@ -44,13 +46,13 @@ enum OversightControls {
             duty: "Sunny never shortens the audit log. Keep the nodes' own logs too."),
         Control(
             "10.6.2", "All clocks agree", .operations, "CC7.2", "8.17", checks: [.clocks],
-            tests: ["ClusterTests/ClockComparisonTests::majority"],
+            tests: ["Server/ClusterTests/ClockComparisonTests::majority"],
             duty: "Run NTP: the nodes compare their clocks only with each other."),
         Control(
             "10.7.2", "Failed protections raise an alert", .operations, "CC7.2", "8.16",
             tests: [
-                "alerts::an_alert_fires_in_its_scenario",
-                "alerts::the_other_alerts_fire_by_their_series",
+                "operate/alerts::an_alert_fires_in_its_scenario",
+                "operate/alerts::the_other_alerts_fire_by_their_series",
             ], duty: "Load the alert rules, and answer them."),
         Control(
             "11.3.1", "Internal scans are made every three months", .operations, "CC7.1", "8.8",
@@ -70,8 +72,8 @@ enum OversightControls {
         Control(
             "11.5.1", "Intrusions are detected", .operations, "CC7.2", "8.16",
             tests: [
-                "reputation::a_decoy_key_answers_as_an_unknown_one_and_names_its_place",
-                "reputation::wrong_keys_and_sign_ins_add_up_and_declines_of_test_mode_do_not",
+                "operate/reputation::a_decoy_key_answers_as_an_unknown_one_and_names_its_place",
+                "operate/reputation::wrong_keys_and_sign_ins_add_up_and_declines_of_test_mode_do_not",
             ], duty: "Sunny sees only its API: watch the rest of the network."),
         Control(
             "11.5.2", "Changes of critical files are noticed", .operations, "CC7.1", "8.9",
@@ -84,7 +86,7 @@ enum OversightControls {
             duty: "Write it, and review it each year."),
         Control(
             "12.3.3", "The ciphers in use are listed", .environment, "CC6.1", "8.24",
-            tests: ["bills::every_cipher_in_the_sources_is_listed"],
+            tests: ["comply/bills::every_cipher_in_the_sources_is_listed"],
             duty: "Review the list each year."),
         Control(
             "12.5.2.1", "The scope is confirmed every six months", .environment, "CC3.4", "5.9",
@@ -101,7 +103,7 @@ enum OversightControls {
         Control(
             "12.10.1", "The response to incidents can restore the data", .operations, "A1.3",
             "8.13", checks: [.backups, .restorable],
-            tests: ["restore::a_restore_undoes_no_money_no_revocation_and_no_erasure"],
+            tests: ["operate/restore::a_restore_undoes_no_money_no_revocation_and_no_erasure"],
             duty: "Write the rest of the plan: roles, contacts and notices."),
         Control(
             "12.10.2", "That response is tried each year", .operations, "CC7.5", "5.24",
@@ -109,7 +111,7 @@ enum OversightControls {
         Control(
             "S.1", "Cards and keys stay in their jurisdiction", .transmission, "CC6.7", "5.31",
             checks: [.residency],
-            tests: ["SimulatorTests/JurisdictionScenarioTests::twoJurisdictions"],
+            tests: ["Simulation/SimulatorTests/JurisdictionScenarioTests::twoJurisdictions"],
             duty: "Show that machines and destinations stand where their labels say."),
         Control(
             "S.2", "The installed rules of law are current", .processing, "CC3.4", "5.31",
@@ -120,18 +122,18 @@ enum OversightControls {
         Control(
             "S.4", "A payment is made once, and never lost", .processing, "PI1.3", "8.26",
             tests: [
-                "idempotency::a_payment_that_is_asked_for_twice_is_made_once",
-                "crashes::no_answer_is_lost_when_node_and_acquirer_are_killed_together",
+                "integrate/idempotency::a_payment_that_is_asked_for_twice_is_made_once",
+                "operate/crashes::no_answer_is_lost_when_node_and_acquirer_are_killed_together",
             ]),
         Control(
             "S.5", "The ledger is reconciled with acquirers and banks", .processing, "PI1.4",
             "8.26",
             tests: [
-                "operations::a_planted_break_is_found",
-                "settlement::reconcile_finds_a_bank_that_differs",
+                "start/operations::a_planted_break_is_found",
+                "connect/settlement::reconcile_finds_a_bank_that_differs",
             ], duty: "Run sunny reconcile each day, and resolve its breaks."),
         Control(
             "S.6", "A person's data can be erased", .processing, "P4.3", "5.34",
-            tests: ["erasure::a_customer_is_erased_and_others_stay"]),
+            tests: ["comply/erasure::a_customer_is_erased_and_others_stay"]),
     ]
 }
