@@ -39,7 +39,7 @@ struct TidyTests {
 
     private static let services: Set = [
         "Queries", "Treasury", "Setups", "StoredCards", "Deliveries", "Insight", "Lifecycle",
-        "Invoicing",
+        "Invoicing", "Recovery",
     ]
 
     @Test("the gateway imports no service")

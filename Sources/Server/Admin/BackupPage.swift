@@ -2,11 +2,11 @@ package import Archive
 import Clearing
 import ConfigText
 import Gateway
-import Lifecycle
 import Links
 package import Node
 import Payments
 import Primitives
+import Recovery
 import Settings
 
 /// `/admin/backups`: the backups that the cluster has recorded, and the last one that this node

@@ -1,9 +1,9 @@
 import Cluster
-import Lifecycle
 import Links
 import Node
 import NodeTLS
 import Primitives
+import Recovery
 import Renewal
 import Settings
 import Topology

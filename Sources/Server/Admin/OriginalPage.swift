@@ -1,9 +1,9 @@
 import Gateway
-import Lifecycle
 import Links
 import Node
 import Payments
 import Primitives
+import Recovery
 
 /// The part of `/admin/restore` about the cluster that a copy replaces.
 package struct OriginalPage: Codable, Sendable {

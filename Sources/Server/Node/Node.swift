@@ -6,11 +6,11 @@ public import Environment
 package import Gateway
 import Journal
 import Keyring
-package import Lifecycle
 package import Links
 public import MerchantAPI
 public import Payments
 package import Primitives
+package import Recovery
 import StateStore
 public import Telemetry
 import Topology

@@ -3,10 +3,10 @@ import Cluster
 import Gateway
 import Journal
 import Keyring
-import Lifecycle
 import MerchantAPI
 import Primitives
 import Queries
+import Recovery
 import StateStore
 import Telemetry
 import Topology

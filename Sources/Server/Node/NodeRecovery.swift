@@ -2,14 +2,13 @@ import Cluster
 import Environment
 import Journal
 import Primitives
+import Recovery
 import StateStore
 import Topology
 import Vault
 
 /// Opens a node's journal and state, and refuses a data folder that does not fit the node.
 struct NodeRecovery {
-    static let sealerFact = "sealer"
-
     let journal: Journal
     let stored: StoredShards
     let start: NodeStart
@@ -86,7 +85,7 @@ struct NodeRecovery {
         var own = ByteWriter()
         own.writeFixed(environment.sealer.fingerprint)
         do {
-            let found = try environment.store.fact(sealerFact)
+            let found = try environment.store.fact(StateStore.sealerFact)
             if found == own.bytes { return }
             let sealed = try environment.store.appliedStates().filter {
                 $0.group != ClusterNode.metaGroup
@@ -96,7 +95,7 @@ struct NodeRecovery {
                 $0.entries.contains { $0.keyID != 0 }
             }
             if found != nil, !sealed.isEmpty || hasSealedEntries { throw NodeStartError.otherKey }
-            try environment.store.setFact(sealerFact, own.bytes)
+            try environment.store.setFact(StateStore.sealerFact, own.bytes)
         } catch let error as NodeStartError {
             throw error
         } catch {

@@ -2,6 +2,7 @@ import Cluster
 import Journal
 import Primitives
 import Raft
+import Recovery
 import StateStore
 import Topology
 

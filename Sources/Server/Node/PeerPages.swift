@@ -2,6 +2,7 @@ package import Cluster
 package import Environment
 import MerchantConsole
 package import Primitives
+import Recovery
 import Topology
 
 /// Passes pages for operators between nodes, whose admin ports are on their loopbacks.

@@ -13,6 +13,7 @@ import Mover
 import Payments
 import Primitives
 import Queries
+import Recovery
 import Setups
 import StoredCards
 import Treasury

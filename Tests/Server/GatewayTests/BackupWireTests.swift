@@ -1,6 +1,6 @@
 import Gateway
-import Lifecycle
 import Primitives
+import Recovery
 import Testing
 
 @Suite("The forms of backups")

@@ -1,8 +1,8 @@
 import Cluster
 import Gateway
-import Lifecycle
 import Payments
 import Primitives
+import Recovery
 import StateStore
 import Testing
 import Topology

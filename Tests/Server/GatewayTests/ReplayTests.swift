@@ -1,9 +1,9 @@
 import Clearing
 import Cluster
 import Gateway
-import Lifecycle
 import Payments
 import Primitives
+import Recovery
 import StateStore
 import Testing
 import Topology

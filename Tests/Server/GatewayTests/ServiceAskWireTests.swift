@@ -3,6 +3,7 @@ import Insight
 import Lifecycle
 import Payments
 import Primitives
+import Recovery
 import Testing
 import Treasury
 

@@ -5,10 +5,10 @@ import ConfigText
 import Connectors
 import Gateway
 import Glibc
-import Lifecycle
 import Payments
 import Primitives
 import Reconciliation
+import Recovery
 import Settings
 import Vault
 

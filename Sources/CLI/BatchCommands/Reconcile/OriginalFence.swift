@@ -2,8 +2,8 @@ import Admin
 import Clearing
 import CommandKit
 import ConfigText
-import Lifecycle
 import Primitives
+import Recovery
 
 /// An adoption's dealings with the original: the operator's word, the shutting out, and the state
 /// in which a refusal leaves it.

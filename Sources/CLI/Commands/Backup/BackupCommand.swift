@@ -6,6 +6,7 @@ import ConfigText
 import Glibc
 import Node
 import Primitives
+import Recovery
 import Settings
 
 struct BackupCommand: ParsableCommand {
@@ -112,12 +113,17 @@ struct ShelfOption: ParsableArguments {
     @Option(help: "A node's configuration file. The node need not be running.", completion: .file())
     var config: String
 
-    func read<Value>(_ body: (BackupShelf) throws -> Value) throws(CommandFailure) -> Value {
+    func read<Value>(_ body: (BackupShelf, KeptKeyring) throws -> Value) throws(CommandFailure)
+        -> Value
+    {
         try hardenProcess()
         let file = try ConfigurationFile.read(config)
         let vault = try VaultFiles.open(file)
         file.fetchKeys(into: vault, stores: false)
-        return try file.withShelf(vault, body)
+        let kept = try file.withDestination {
+            KeptKeyring($0, cluster: file.configuration.backup.cluster, vault: vault)
+        }
+        return try file.withShelf(vault) { try body($0, kept) }
     }
 }
 
@@ -159,7 +165,7 @@ struct BackupListCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let backups = try shelf.read { try $0.list().map(BackupReport.init) }
+        let backups = try shelf.read { shelf, _ in try shelf.list().map(BackupReport.init) }
         var table = TextTable("BACKUP", "OF", "EXPIRES", "BASE", "KIND")
         for one in backups {
             table.add(
@@ -195,14 +201,14 @@ struct BackupVerifyCommand: ParsableCommand {
     func run() throws {
         var progress = ByteProgress()
         var recovery = KeptKeyring.Recovery.unknown
-        let report = try shelf.read { [config = shelf.config] shelf in
+        let report = try shelf.read { [config = shelf.config] shelf, kept in
             let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
             var report = BackupReport(backup)
-            report.isKeyringKept = try shelf.keptKeyring.isCurrent()
+            report.isKeyringKept = try kept.isCurrent()
             // An operator's copy is enough, also while the keyring's destination fails.
-            recovery = try shelf.keptKeyring.recovery(with: [])
+            recovery = try kept.recovery(with: [])
             if recovery != .possible {
-                recovery = try shelf.keptKeyring.recovery(
+                recovery = try kept.recovery(
                     with: ConfigurationFile.read(config).savedKeyrings())
             }
             guard id != nil else {

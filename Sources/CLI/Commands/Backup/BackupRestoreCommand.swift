@@ -3,6 +3,7 @@ import ArgumentParser
 import CommandKit
 import Node
 import Primitives
+import Recovery
 import Settings
 
 struct BackupRestoreCommand: ParsableCommand {

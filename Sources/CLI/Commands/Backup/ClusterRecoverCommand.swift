@@ -6,6 +6,7 @@ import Gateway
 import Journal
 import Node
 import Primitives
+import Recovery
 import Settings
 
 struct ClusterRecoverCommand: ParsableCommand {
@@ -90,7 +91,8 @@ struct ClusterRecoverCommand: ParsableCommand {
             try Survivor(
                 folder: $0, PosixFileSystem(), shardCount: targets[0].file.configuration.shardCount)
         }
-        let salvage = try Salvage(survivors, for: targets.map { ($0.file.configuration, $0.vault) })
+        let salvage = try Salvage(
+            survivors, for: targets.map { RestoringNode($0.file.configuration, $0.vault) })
         var report = Report(
             shards: salvage.copies.sorted { $0.key < $1.key }.map { group, copy in
                 let stamp = copy.restoration.stamp

@@ -4,6 +4,7 @@ import ConfigText
 import Environment
 import Keyring
 import Node
+import Recovery
 import Settings
 import Transport
 
@@ -35,7 +36,9 @@ extension NodeFile {
     {
         try withDestination {
             try body(
-                BackupShelf($0, configuration, vault, random: SystemRandom(), now: CivilClock.now))
+                BackupShelf(
+                    $0, RestoringNode(configuration, vault), random: SystemRandom(),
+                    now: CivilClock.now))
         }
     }
 

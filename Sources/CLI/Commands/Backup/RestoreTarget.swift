@@ -4,6 +4,7 @@ import ConfigText
 import Journal
 import Node
 import Primitives
+import Recovery
 import Settings
 import StateStore
 import Transport
@@ -73,7 +74,8 @@ struct RestoreTarget {
         defer { Files.remove(draft) }
         let store = try StateStore.open(path: draft + "/state.sqlite")
         var state = try RestoredState(
-            file.configuration, from: source, into: store, vault, random: SystemRandom())
+            RestoringNode(file.configuration, vault), from: source, into: store,
+            random: SystemRandom())
         var progress = ByteProgress()
         let scratch = try StateStore.open(path: draft + "/ancestors.sqlite")
         try state.restore(scratch: scratch) { progress.add($1, "\(name), shard \($0.rawValue)") }

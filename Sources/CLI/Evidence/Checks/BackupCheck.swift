@@ -4,6 +4,7 @@ import CommandKit
 import ConfigText
 import Node
 import Primitives
+import Recovery
 import Settings
 import Transport
 
@@ -48,7 +49,8 @@ struct BackupCheck {
             try hardenProcess()
             let shelf = try BackupShelf(
                 destination.open(dataFolder: file.configuration.dataDirectory, isNode: false),
-                file.configuration, VaultFiles.open(file), random: SystemRandom(), now: survey.now)
+                RestoringNode(file.configuration, VaultFiles.open(file)), random: SystemRandom(),
+                now: survey.now)
             let backup = try shelf.backup(id: id)
             for group in backup.manifests.keys.sorted() {
                 try shelf.verify(backup, group) { progress.add($0, "reading backup \(id)") }

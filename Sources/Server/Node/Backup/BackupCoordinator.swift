@@ -2,8 +2,8 @@ package import Archive
 import Cluster
 package import Environment
 import Gateway
-package import Lifecycle
 package import Primitives
+package import Recovery
 import Topology
 
 /// The periods of a node's backups.

@@ -1,8 +1,8 @@
 import Cluster
 import Environment
 import Gateway
-import Lifecycle
 import Primitives
+import Recovery
 import StateStore
 import Topology
 import Treasury

@@ -1,6 +1,6 @@
-import Lifecycle
 import Node
 import Primitives
+import Recovery
 import Topology
 
 /// The circumstances of one restore. Its closures may wait.

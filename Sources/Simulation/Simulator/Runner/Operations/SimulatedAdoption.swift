@@ -3,11 +3,11 @@ import Clearing
 import Connectors
 import ISO8583
 import ISO8583Connector
-import Lifecycle
 import Links
 import Node
 import Payments
 import Primitives
+import Recovery
 import Treasury
 
 /// `sunny reconcile --adopt --original-is-off --accept-conflicts`, which the operator runs again

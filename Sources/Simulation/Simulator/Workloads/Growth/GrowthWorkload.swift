@@ -6,6 +6,7 @@ import Keyring
 import Node
 import Payments
 import Primitives
+import Recovery
 import Topology
 import Vault
 

@@ -2,9 +2,9 @@ import Archive
 import Cluster
 import Environment
 import Gateway
-import Lifecycle
 import Node
 import Primitives
+import Recovery
 import StateStore
 import Topology
 import Vault

@@ -1,7 +1,6 @@
 package import Archive
 import Cluster
 package import Gateway
-package import Lifecycle
 package import Primitives
 import Topology
 

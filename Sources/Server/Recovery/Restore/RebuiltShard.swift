@@ -1,6 +1,7 @@
 import Archive
 package import Cluster
 package import Gateway
+import Lifecycle
 import Primitives
 import StateStore
 package import Topology

@@ -2,7 +2,6 @@ package import Archive
 import Cluster
 package import Environment
 import Gateway
-package import Lifecycle
 package import Primitives
 import StateStore
 import Topology
@@ -33,25 +32,20 @@ package struct BackupShelf {
         var failure: ArchiveError? { problem.map { ArchiveError("backup \(id): \($0)") } }
     }
 
-    package let keptKeyring: KeptKeyring
     private let store: SealedStore
-    private let configuration: NodeConfiguration
-    private let vault: NodeVault
+    private let node: RestoringNode
     let now: Timestamp
     private var resting = RestingHeads()
     /// Whether the latest state is that of a cluster which has stopped.
     private var needsSilence = true
 
     package init(
-        _ objects: any ObjectStore, _ configuration: NodeConfiguration, _ vault: NodeVault,
-        random: any RandomSource, now: Timestamp
+        _ objects: any ObjectStore, _ node: RestoringNode, random: any RandomSource, now: Timestamp
     ) {
         store = SealedStore(
-            objects: objects, cluster: configuration.backup.cluster, sealer: vault.keys,
+            objects: objects, cluster: node.backupFolder, sealer: node.keys,
             random: random)
-        keptKeyring = KeptKeyring(objects, cluster: configuration.backup.cluster, vault: vault)
-        self.configuration = configuration
-        self.vault = vault
+        self.node = node
         self.now = now
     }
 
@@ -65,9 +59,9 @@ package struct BackupShelf {
     package func list(id: String? = nil) throws -> [Backup] {
         var found: [String: Backup] = [:]
         let layouts = try LayoutShelf(store)
-        let founding = ShardLayout(founding: configuration.shardCount)
+        let founding = ShardLayout(founding: node.shardCount)
         let known = try [founding] + layouts.newestOfEachCluster().filter { $0.follows(founding) }
-        for group in Set(known.flatMap(configuration.ownGroups)).sorted() {
+        for group in Set(known.flatMap(node.plan.ownGroups)).sorted() {
             var inventory = Inventory(archive: archive(group))
             for (id, result) in try inventory.archive.manifests(at: now, id: id) {
                 var backup = found[id] ?? Backup(id: id)
@@ -93,20 +87,20 @@ package struct BackupShelf {
         -> String?
     {
         let count = layout.slots.foundingCount
-        guard count == configuration.shardCount else {
+        guard count == node.shardCount else {
             return "it has \(count) shards\(layout.splits.isEmpty ? "" : " before its splits"), "
-                + "and the configuration \(configuration.shardCount)"
+                + "and the configuration \(node.shardCount)"
         }
         if let problem = backup.problem { return problem }
         guard first.shardCount <= layout.slots.count else { return "its layout is missing" }
-        return configuration.ownGroups(in: layout).first {
+        return node.plan.ownGroups(in: layout).first {
             $0.rawValue < first.shardCount && backup.manifests[$0] == nil
         }.map { "it lacks shard \($0.rawValue)" }
     }
 
     private func checked(_ manifest: BackupManifest) throws -> BackupManifest {
         for key in [manifest.record.oldestKey, manifest.record.newestKey]
-        where !vault.keys.versions.contains(where: { $0 == key }) {
+        where !node.keys.versions.contains(where: { $0 == key }) {
             throw ArchiveError("it needs key \(key), which the keyring does not have")
         }
         return manifest
@@ -120,7 +114,7 @@ package struct BackupShelf {
     }
 
     private var noBackup: ArchiveError {
-        ArchiveError("\(configuration.backup.cluster) has no such backup, or it has expired")
+        ArchiveError("\(node.backupFolder) has no such backup, or it has expired")
     }
 
     /// The way of each shard to a point.
@@ -141,7 +135,7 @@ package struct BackupShelf {
         var plan = RestorePlan(
             shelf: shelf, point: point, first: first,
             layout: try LayoutShelf(store).layout(after: first))
-        for group in configuration.ownGroups(in: plan.layout) {
+        for group in node.plan.ownGroups(in: plan.layout) {
             if let manifest = start?.manifests[group] {
                 plan.routes[group] = RestoreRoute(manifest)
                 continue
@@ -181,7 +175,7 @@ package struct BackupShelf {
         _ route: RestoreRoute, _ group: GroupID, to point: RestorePoint, progress: (Int) -> Void,
         endsBefore: (ShardEntry) throws -> Bool
     ) throws -> Restoration {
-        var sealing = RowSealing(group, vault.keys, life: 0)
+        var sealing = RowSealing(group, node.keys, life: 0)
         return try read(route, group, to: point, progress: progress) { rows in
             for row in rows {
                 guard let clear = sealing.open(row) else {
@@ -304,20 +298,4 @@ extension ShardArchive {
     }
 
     var missingHead: ArchiveError { ArchiveError("the head of shard \(group.rawValue) is missing") }
-}
-
-extension NodeConfiguration {
-    /// The shards of this node's jurisdiction that have slots, sorted by id.
-    ///
-    /// - Precondition: the layout begins with this configuration's shards.
-    package func ownGroups(in layout: ShardLayout) -> [GroupID] {
-        var places = (0..<shardCount).map { plan.jurisdiction(ofShard: $0, of: shardCount) }
-        for split in layout.splits {
-            places.append(
-                layout.newJurisdiction(of: split.child) ?? places[Int(split.parent.rawValue)])
-        }
-        return layout.slots.groups.sorted().filter {
-            ["", jurisdiction].contains(places[Int($0.rawValue)])
-        }
-    }
 }

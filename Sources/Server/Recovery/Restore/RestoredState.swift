@@ -3,7 +3,6 @@ import Cluster
 import Environment
 import Gateway
 import Keyring
-import Lifecycle
 package import Primitives
 import Raft
 package import StateStore
@@ -34,22 +33,22 @@ package struct RestoredState {
     private let source: any RestoreSource
     private let topology: Topology
     private let store: StateStore
-    private let vault: NodeVault
+    private let node: RestoringNode
     private let random: any RandomSource
     private var parts: [GroupID: Part] = [:]
 
     package init(
-        _ configuration: NodeConfiguration, from source: any RestoreSource, into store: StateStore,
-        _ vault: NodeVault, random: any RandomSource
+        _ node: RestoringNode, from source: any RestoreSource, into store: StateStore,
+        random: any RandomSource
     ) throws {
-        if let problem = configuration.plan.foundingProblem { throw ArchiveError(problem) }
-        guard let own = configuration.plan.own.id,
-            let founding = configuration.plan.founding(shardCount: configuration.shardCount)
+        if let problem = node.plan.foundingProblem { throw ArchiveError(problem) }
+        guard let own = node.plan.own.id,
+            let founding = node.plan.founding(shardCount: node.shardCount)
         else {
             throw ArchiveError(
-                "\(configuration.name) is not a founder: it joins once the cluster is open")
+                "\(node.name) is not a founder: it joins once the cluster is open")
         }
-        guard configuration.plan.isUnnamed || source.cluster != configuration.plan.cluster else {
+        guard node.plan.isUnnamed || source.cluster != node.plan.cluster else {
             throw ArchiveError(
                 "a restored cluster needs a new cluster.id, so that no old node joins it")
         }
@@ -60,7 +59,7 @@ package struct RestoredState {
         self.topology = topology
         self.source = source
         self.store = store
-        self.vault = vault
+        self.node = node
         self.random = random
     }
 
@@ -124,7 +123,7 @@ package struct RestoredState {
         let members = try Configuration(voters: topology.founders(of: group) ?? [])
         let shard = RebuiltShard(
             try Replay(
-                group, into: store, members: members.encoded, sealer: vault.keys,
+                group, into: store, members: members.encoded, sealer: node.keys,
                 life: random.next()), foundingCount: topology.slots.foundingCount)
         let (origin, lastIndex) = try source.fill(shard) { progress(group, $0) }
         try shard.replay.release()
@@ -176,7 +175,7 @@ package struct RestoredState {
                     try shelf.note(after: origin, one, in: &settings)
                 }
             }
-            return try settings.lines(against: store, sealer: vault.keys)
+            return try settings.lines(against: store, sealer: node.keys)
         } catch {
             // Damage in the later log may be the very reason for an earlier moment.
             return ["any later fraud rules and settings of shard \(group.rawValue): \(error)"]
@@ -206,37 +205,42 @@ package struct RestoredState {
             try storeTopology()
             mark.origins.append("\(CRC32C.checksum(topology.encoded))")
         }
-        let keyring = vault.keys.keyring.reviving(from: UInt32(clamping: source.oldestKey))
-        if keyring != vault.keys.keyring { try vault.file.write(keyring) }
+        let keyring = node.keys.keyring.reviving(from: UInt32(clamping: source.oldestKey))
+        if keyring != node.keys.keyring { try node.keyringFile.write(keyring) }
         var sealer = ByteWriter()
-        sealer.writeFixed(vault.keys.fingerprint)
-        try store.setFact(NodeRecovery.sealerFact, sealer.bytes)
+        sealer.writeFixed(node.keys.fingerprint)
+        try store.setFact(StateStore.sealerFact, sealer.bytes)
         try store.setFact(RestoreMark.fact, mark.encoded)
         _ = try store.checkpoint()
     }
 }
 
-/// Marks the store of a node whose cluster was restored .
-struct RestoreMark: Hashable, Sendable {
-    static let fact = "restored"
-    static let openedFact = "opened"
+extension StateStore {
+    /// The name of the fact with the fingerprint of the keys that seal the rows.
+    package static let sealerFact = "sealer"
+}
+
+/// Marks the store of a node whose cluster was restored.
+package struct RestoreMark: Hashable, Sendable {
+    package static let fact = "restored"
+    package static let openedFact = "opened"
 
     /// By shard, where its state is from; nil without a replica. With splits, the checksum of the
     /// first topology follows.
     var origins: [String?]
 
-    func agrees(with other: RestoreMark) -> Bool {
+    package func agrees(with other: RestoreMark) -> Bool {
         origins.count == other.origins.count
             && zip(origins, other.origins).allSatisfy { $0 == nil || $1 == nil || $0 == $1 }
     }
 }
 
 extension RestoreMark: BinaryCodable {
-    func encode(to writer: inout ByteWriter) {
+    package func encode(to writer: inout ByteWriter) {
         writer.fields(origins)
     }
 
-    init(from reader: inout ByteReader) throws(DecodingError) {
+    package init(from reader: inout ByteReader) throws(DecodingError) {
         origins = try reader.field()
     }
 }

@@ -3,6 +3,7 @@ import Clearing
 import Cluster
 package import Environment
 package import Gateway
+package import Lifecycle
 import Payments
 package import Primitives
 import Topology
@@ -71,6 +72,16 @@ package actor BackupService: AnsweringService {
 extension Archiver: ReplicaService {
     package nonisolated func entryApplied() { onLoop { $0.wake() } }
     package nonisolated func shardChanged() { onLoop { $0.wake() } }
+}
+
+extension Archiver: SplitArchive {
+    package func catchUp(with gateway: ShardGateway) async -> Bool {
+        (try? await ship(gateway)) != nil
+    }
+
+    package func archive(child: MerchantShard, deadline: MonotonicInstant) async {
+        _ = await child.ask(BackupAsk.lastBackup, deadline: deadline)
+    }
 }
 
 extension MerchantShard {

@@ -3,7 +3,6 @@ import Cluster
 package import Environment
 package import Gateway
 import Journal
-package import Lifecycle
 package import Primitives
 import StateStore
 import Topology
@@ -57,15 +56,15 @@ package struct Survivor {
     }
 
     /// Nil for a shard that the node never had.
-    fileprivate func copy(of group: GroupID, _ vault: NodeVault) throws -> Copy? {
+    fileprivate func copy(of group: GroupID, _ keys: KeyCache) throws -> Copy? {
         let entries = log.groups[group]?.entries ?? []
-        let stored = try Restoration(of: group, in: store, sealer: vault.keys)
+        let stored = try Restoration(of: group, in: store, sealer: keys)
         guard stored != nil || !entries.isEmpty else { return nil }
         let start = stored ?? Restoration(history: "", index: 0, stamp: Timestamp(milliseconds: 0))
         var copy = Copy(
             node: name, restoration: start,
             end: (try store.appliedState(of: group)?.term ?? 0, start.index), store: store)
-        var sealing = EntrySealing(group, vault.keys, seed: 0)
+        var sealing = EntrySealing(group, keys, seed: 0)
         for entry in entries where entry.index == copy.end.index + 1 && entry.term >= copy.end.term
         {
             copy.end = (entry.term, entry.index)
@@ -93,19 +92,19 @@ package struct Salvage: RestoreSource {
     package private(set) var copies: [GroupID: Survivor.Copy] = [:]
 
     /// - Parameter founders: of the new cluster; at least one.
-    package init(_ survivors: [Survivor], for founders: [(NodeConfiguration, NodeVault)]) throws {
+    package init(_ survivors: [Survivor], for founders: [RestoringNode]) throws {
         guard Set(survivors.map(\.cluster)).count == 1,
             let topology = try survivors.map({ try $0.topology() }).max(by: { $0.epoch < $1.epoch })
         else { throw ArchiveError("the survivors are of different clusters") }
-        let count = founders[0].0.shardCount
-        guard founders.allSatisfy({ $0.0.shardCount == count }) else {
+        let count = founders[0].shardCount
+        guard founders.allSatisfy({ $0.shardCount == count }) else {
             throw ArchiveError("the files of the new nodes differ in node.shards")
         }
         cluster = survivors[0].cluster
         layout = topology.isFounded ? ShardLayout(topology).settled : ShardLayout(founding: count)
-        for (configuration, vault) in founders {
-            for group in configuration.ownGroups(in: layout) where copies[group] == nil {
-                copies[group] = try survivors.compactMap { try $0.copy(of: group, vault) }
+        for founder in founders {
+            for group in founder.plan.ownGroups(in: layout) where copies[group] == nil {
+                copies[group] = try survivors.compactMap { try $0.copy(of: group, founder.keys) }
                     .max { $0.end < $1.end }
                 guard copies[group] != nil || topology.slots.state(of: group) == .underWay else {
                     throw lack(of: group)
