@@ -3,6 +3,7 @@
 ///     in/00000001.csv   its files, numbered
 ///     out/              evidence and payout orders, which it removes
 ///     clock             the test clock's lead, in milliseconds
+///     clock.next        the same, written before any shard moves
 public struct ClearingFolder: Hashable, Sendable {
     public let path: String
 
@@ -13,6 +14,7 @@ public struct ClearingFolder: Hashable, Sendable {
     public var incoming: String { path + "/in" }
     public var outgoing: String { path + "/out" }
     public var clock: String { path + "/clock" }
+    public var nextClock: String { path + "/clock.next" }
 
     public func file(_ number: Int) -> String {
         let digits = "\(number)"

@@ -82,6 +82,24 @@ package struct ClearingReaders: Sendable {
         return links.linksWithBooks.flatMap { BooksClient.all(of: $0, in: links) } + statements
     }
 
+    /// Records a lead before any shard acts on it. A restore that did not know it would take the
+    /// lost work of those days, such as renewals, for work of the future.
+    package func announceTestClock(lead: Int64) async throws(ClearingError) {
+        for source in sources where !source.isLive {
+            try await exchange?.run { files in
+                let path = source.folder.nextClock
+                if try files.revision(of: path) != nil {
+                    let digits = try files.read(path, at: 0, count: 32).dropLast()
+                    // An interrupted advance may have taken some shards further.
+                    if let old = Int64(TextDecoder.lenientText(Array(digits))), old >= lead {
+                        return
+                    }
+                }
+                try files.write(Array("\(lead)\n".utf8), to: path)
+            }.get()
+        }
+    }
+
     /// Tells the acquirers and the bank of test mode the clock's lead.
     package func tellTestClock(lead: Int64) async throws(ClearingError) {
         for source in sources where !source.isLive {

@@ -159,6 +159,12 @@ package actor MoneyOperations: NodePart {
 
     /// Moves the test clock of every shard, then that of acquirers and bank. Idempotent.
     package func setTestClock(lead: Int64) async throws(MoneyObstacle) {
+        try checkVersion()
+        do throws(ClearingError) {
+            try await node.clearing.announceTestClock(lead: lead)
+        } catch {
+            throw .folder("\(error)")
+        }
         var highest = lead
         for case .standing(let shard) in try await ask(.setClock(lead: lead)) {
             highest = max(highest, shard.testLead)

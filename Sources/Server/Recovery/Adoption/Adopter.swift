@@ -227,8 +227,9 @@ actor Adopter: LoopActor {
                         $0.hasPrefix(PayoutKind.prefix) && $0.hasSuffix(".csv")
                     }.map { "\(folder)/\($0)" }
                 }
+                let leads = try [source.folder.clock, source.folder.nextClock].flatMap(read)
                 return (
-                    try read(source.folder.clock).first.flatMap { Int64($0) },
+                    leads.compactMap { Int64($0) }.max(),
                     try paths.flatMap(read).compactMap { try? ClearingLine(text: $0) }
                 )
             }.get()
