@@ -63,8 +63,11 @@ public struct AdyenConnector: WebConnector {
 
     public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { AdyenAnswer(answer)?.reason }
 
-    public func firstUse(in answer: LinkMessage) -> ProcessorReference? {
-        AdyenAnswer(answer)?.body["merchantReference"].text.flatMap { ProcessorReference($0) }
+    public func firstUse(in answer: LinkMessage, to operation: LinkOperation) -> FirstUse? {
+        guard let answer = AdyenAnswer(answer) else { return nil }
+        if answer.isKeyInUse { return .running }
+        let named = answer.body["merchantReference"].text.flatMap { ProcessorReference($0) }
+        return named.map(FirstUse.reference)
     }
 
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }

@@ -25,8 +25,8 @@ public protocol Connector: Sendable {
     /// by default. Only the reading says whether the call has done anything.
     func refusal(in answer: LinkMessage) -> ProcessorRefusal?
 
-    /// The attempt whose answer a processor has replayed under a used key; nil where it names none.
-    func firstUse(in answer: LinkMessage) -> ProcessorReference?
+    /// For an answer that reads as `keyUsed`; nil where it tells no more.
+    func firstUse(in answer: LinkMessage, to operation: LinkOperation) -> FirstUse?
 
     /// The type of a message, for traces: "0100".
     func name(of message: LinkMessage) -> String
@@ -48,7 +48,7 @@ extension Connector {
 
     public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { nil }
 
-    public func firstUse(in answer: LinkMessage) -> ProcessorReference? { nil }
+    public func firstUse(in answer: LinkMessage, to operation: LinkOperation) -> FirstUse? { nil }
 
     public func kind(of message: LinkMessage) -> PaymentKind? { nil }
 

@@ -92,14 +92,6 @@ public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
         tail.isEmpty ? nil : IdentifierStem(tail.prefix(3) + attempt + "00")?.slot
     }
 
-    /// Whether it names an earlier attempt that a restored copy has sent itself. One from before
-    /// the opening proves nothing, as the original may have gone on at another link.
-    public func isEarlierAttempt(of payment: Payment, since opening: Timestamp) -> Bool {
-        payment.attempts.dropLast().contains {
-            $0.created >= opening && ProcessorReference($0, of: payment) == self
-        }
-    }
-
     /// Whether either tail fits the merchant.
     public func names(_ merchant: MerchantID) -> Bool {
         self.merchant == merchant || tail == Self.shortName(of: merchant)

@@ -76,6 +76,15 @@ public struct StripeConnector: WebConnector {
             status: answer.status, code: nil, cause: StripeAnswer.cause(ofStatus: answer.status))
     }
 
+    /// Each attempt confirms its own intent, and the error's message quotes both endpoints.
+    public func firstUse(in answer: LinkMessage, to operation: LinkOperation) -> FirstUse? {
+        guard let error = StripeAnswer(answer)?.error else { return nil }
+        if error["code"] == "idempotency_key_in_use" { return .running }
+        let words = (error["message"].text ?? "").split(separator: "/").map(String.init)
+        let other = words.first { $0.hasPrefix("pi_") && $0 != operation.processor?.id }
+        return other.map(FirstUse.object)
+    }
+
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }
 
     public func summary(of answer: LinkMessage) -> AnswerSummary {

@@ -76,22 +76,23 @@ package final class OutgoingRequest {
     /// The input that an answer means, and whether the processor has seen the request's key before.
     ///
     /// - Parameter opening: that of the last restore, by the payment's clock.
-    package func read(_ answer: LinkMessage, sentCode: Bool, opening: @autoclosure () -> Timestamp?)
-        -> (
-            input: PaymentInput, isKeyUsed: Bool
-        )
-    {
-        let reading = connector.read(answer, to: operation)
+    package func read(
+        _ answer: LinkMessage, sentCode: Bool, opening: @autoclosure () -> Timestamp?
+    ) -> (input: PaymentInput, isKeyUsed: Bool) {
+        var (reading, isOwnUse) = (connector.read(answer, to: operation), false)
+        if reading == .keyUsed, let opening = opening(),
+            let first = connector.firstUse(in: answer, to: operation),
+            first.fitsEarlierAttempt(of: payment, since: opening)
+        {
+            // Only a name is proof. An unknown outcome keeps the key, and allows no fallback.
+            if first == .running { reading = .unknown } else { isOwnUse = true }
+        }
         var input = reading.input(
             for: request, operation, sentVerificationCode: sentCode,
             acceptedFor: connector.abilities.acceptedLifetime
         ).explained(by: connector.refusal(in: answer), of: operation)
         // No record has another use of a key that this copy was the first to use.
-        if reading == .keyUsed, let opening = opening(),
-            connector.firstUse(in: answer)?.isEarlierAttempt(of: payment, since: opening) == true
-        {
-            input.command = .notSent(request)
-        }
+        if isOwnUse { input.command = .notSent(request) }
         return (input, reading == .keyUsed)
     }
 }

@@ -34,14 +34,14 @@ import WebWire
     @Test("a replayed decline names the first use of its key, and a running call does not")
     func firstUse() throws {
         let purchase = try Purchase(keyTurn: 0)
-        func named(_ status: Int, _ body: JSONValue) -> ProcessorReference? {
+        func named(_ status: Int, _ body: JSONValue) -> FirstUse? {
             let answer = WebAnswer(to: "payments", status: status, body: body.bytes)
-            return purchase.connector.firstUse(in: answer.message)
+            return purchase.connector.firstUse(in: answer.message, to: purchase.request)
         }
         let own = purchase.request.attemptReference
-        #expect(
-            named(200, ["resultCode": "Refused", "merchantReference": .string("\(own)")]) == own)
-        #expect(named(409, ["errorCode": "704"]) == nil)
+        let decline: JSONValue = ["resultCode": "Refused", "merchantReference": .string("\(own)")]
+        #expect(named(200, decline) == .reference(own))
+        #expect(named(409, ["errorCode": "704"]) == .running)
     }
 
     @Test("under a derived key, an approval that names no reference gives no PSP reference")

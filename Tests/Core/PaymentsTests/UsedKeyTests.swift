@@ -57,10 +57,15 @@ import Testing
             .unanswered(Self.first, .timedOut), .effectAcknowledged(number: 0),
             .confirm(method: Fixture.visa))
         let (payment, sent) = (again.payment, again.payment.attempts[0].created)
-        let uses = try [confirmed(), again, confirmed(from: 99)].map(request).map(
-            \.attemptReference)
-        #expect(uses.map { $0.isEarlierAttempt(of: payment, since: sent) } == [true, false, false])
-        #expect(!uses[0].isEarlierAttempt(of: payment, since: sent.advanced(byMilliseconds: 1)))
+        let uses = try [confirmed(), again, confirmed(from: 99)].map {
+            FirstUse.reference(try request($0).attemptReference)
+        }
+        let fits = (uses + [.running, .object("pi_other")]).map {
+            $0.fitsEarlierAttempt(of: payment, since: sent)
+        }
+        #expect(fits == [true, false, false, true, false])
+        #expect(!uses[0].fitsEarlierAttempt(of: payment, since: sent.advanced(byMilliseconds: 1)))
+        #expect(!FirstUse.running.fitsEarlierAttempt(of: confirmed().payment, since: sent))
     }
 
     @Test("after a restore, a key whose answer is lost is tried again, and at no other link")

@@ -4,6 +4,7 @@ import WebWire
 
 /// The first answer to an idempotency key.
 struct StripeStoredAnswer {
+    let path: String
     let digest: [UInt8]
     let response: WebResponse
     let at: Timestamp
@@ -25,7 +26,11 @@ enum StripeAPI {
         let digest = Array(SHA256.hash(data: Array(request.target.utf8) + [0] + request.body))
         if let stored = book.keys[key], stored.isAlive(at: book.turn.now) {
             guard stored.digest == digest else {
-                let message = "A key can only be used with the parameters of its first request."
+                let message =
+                    stored.path == request.path
+                    ? "A key can only be used with the parameters of its first request."
+                    : "A key can only be used for the endpoint of its first request "
+                        + "('\(request.path)' vs '\(stored.path)')."
                 return StripeError(400, message, type: "idempotency_error").response
             }
             var response = stored.response
@@ -35,7 +40,7 @@ enum StripeAPI {
         let (response, hasBegun) = run(request, path, fault: fault, &book)
         if hasBegun {
             book.keys[key] = StripeStoredAnswer(
-                digest: digest, response: response, at: book.turn.now)
+                path: request.path, digest: digest, response: response, at: book.turn.now)
         }
         return response
     }

@@ -1,12 +1,9 @@
-import Links
 import Payments
 import Primitives
-import ProcessorHost
-import Processors
 
 /// Waits for card clients, which poll each payment until it is decided.
 ///
-/// In a restored copy, a payment whose key was used before is decided only by the processor's
+/// In a restored copy, a payment whose key the original used is decided only by the processor's
 /// records. Its client moves on, and the closing of the books requires its end.
 struct ClientWait {
     let run: SimulationRun
@@ -30,12 +27,9 @@ struct ClientWait {
         for client in clients() { client.unpolled = ids }
     }
 
-    /// Whether Adyen has named the copy's own attempt.
+    /// Whether the processor has the key from the copy's own attempt.
     private func isOwnReplay(_ one: PaymentComparison) -> Bool {
-        guard !one.precedesOpening, let last = one.payment.attempts.last,
-            let processor = one.processors.first(where: { $0.link.name == last.trace.link }),
-            processor.kind == .adyen
-        else { return false }
+        guard !one.precedesOpening, let last = one.payment.attempts.last else { return false }
         return one.payment.attempts.contains {
             $0.trace.link == last.trace.link && $0.arrangement?.keyTurn == last.arrangement?.keyTurn
                 && !one.theirs(of: $0).isEmpty
