@@ -425,6 +425,45 @@ struct TroubleTests {
         #expect(world.billing.balance == 0)
     }
 
+    @Test(
+        "an adopted excess pays a debt once, whatever its amount and their order",
+        arguments: [400, 1000, 1300] as [Int64],
+        ["debt restore lost own", "debt restore own lost", "restore lost debt own"])
+    func excess(amount: Int64, order: String) throws {
+        _ = try world.subscribe(world.price(1000))
+        let (first, payment) = (world.last.id, try #require(world.last.payment))
+        let (lost, own) = (try world.draft(700), try world.draft(500))
+        try world.finalize(lost)
+        for step in order.split(separator: " ") {
+            switch step {
+            case "debt": try world.give(.recount(first, payment, amount: 0))
+            case "restore": world.restored = world.now
+            case "lost": try world.report(.succeeded(amount: 700 + amount), of: lost)
+            default:
+                try world.finalize(own)
+                try world.report(.pending, of: own)
+                try world.succeed(own)
+            }
+        }
+        #expect(world[own].amountPaid + world.billing.balance == 500 + max(0, 1000 - amount))
+    }
+
+    @Test("an excess pays no debt that an adopted charge has paid, and none of a later time")
+    func excessOfChange() throws {
+        _ = try world.subscribe(world.price(1000))
+        try world.give(.recount(world.last.id, #require(world.last.payment), amount: 0))
+        world.restored = world.now
+        for amount: Int64 in [1700, 900] {
+            let id = try world.draft(700)
+            try world.finalize(id)
+            try world.report(.succeeded(amount: amount), of: id)
+        }
+        #expect(world.billing.balance == 0)
+        try world.advance(days: 70)
+        try world.give(.recount(world.last.id, #require(world.last.payment), amount: 0))
+        #expect(world.billing.balance == 1000)
+    }
+
     @Test("a debt from before the restore is not owed again", arguments: [false, true])
     func archivedDebt(wasRestoredBefore: Bool) throws {
         if wasRestoredBefore { world.restored = world.now }

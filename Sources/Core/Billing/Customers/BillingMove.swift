@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// The next state of a customer who moves from Stripe, or back.
 public struct BillingMove: Sendable {
@@ -97,7 +98,7 @@ extension CustomerBilling {
         (next.balance, next.lastCreated) = (own.balance, own.lastCreated)
         (next.subscriptions, next.invoices) = (own.subscriptions, own.invoices)
         (next.pendingItems, next.hasPaid) = (own.pendingItems, hasPaid || own.hasPaid)
-        (next.firstPurchase, next.newDebt) = (own.firstPurchase, own.newDebt)
+        (next.firstPurchase, next.restoreTally) = (own.firstPurchase, own.restoreTally)
         if own.balance != 0 || currency == nil { next.currency = own.currency }
         return next
     }

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Changes a customer's currency and balance. Every change of the balance is a transaction.
 struct CustomerBalance {
@@ -70,11 +71,6 @@ struct CustomerBalance {
         return transaction
     }
 
-    /// The debts since a restore, of which the original's charges know nothing.
-    var newDebt: Int64 {
-        work.billing.newDebt.flatMap { $0.since == work.context.restored ? $0.sum : nil } ?? 0
-    }
-
     private func book(
         _ amount: Int64, in currency: Currency, _ reason: CustomerTransaction.Reason,
         id: CustomerTransactionID
@@ -82,11 +78,7 @@ struct CustomerBalance {
         // Only thousands of invoices of the largest size reach the bound, which keeps sums safe.
         let old = work.billing.balance
         work.billing.balance = min(max(old + amount, -(1 << 62)), 1 << 62)
-        if amount > 0, reason == .adjustment, let since = work.context.restored,
-            work.context.clusterVersion.supports(.adoptionFacts)
-        {
-            work.billing.newDebt = .init(since: since, sum: min(newDebt + amount, 1 << 62))
-        }
+        if amount > 0, reason == .adjustment { RestoredDebt(work: work).add(amount, in: currency) }
         return CustomerTransaction(
             id: id, owner: work.owner, created: work.newCreated(), customer: work.customerID,
             reason: reason,

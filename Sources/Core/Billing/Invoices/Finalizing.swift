@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Fixes a draft's lines, applies the customer's balance, and gives the invoice its one payment.
 struct Finalizing {
@@ -53,6 +54,7 @@ struct Finalizing {
         Drafting(work: work).refresh(&invoice)
         Discounts(work: work).useUpCustomers(by: invoice)
         try ReturnedDebit(work: work).grantCredits(of: &invoice)
+        if paidBy == nil { RestoredDebt(work: work).net(at: invoice) }
         let (balance, currency) = (CustomerBalance(work: work), invoice.currency)
         let starting = balance.amount(in: currency)
         let owed = invoice.total + starting

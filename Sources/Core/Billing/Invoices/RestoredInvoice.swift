@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Reconciles an invoice with what the original of a restored cluster did after the restored
 /// moment. The caller stores the invoice.
@@ -17,28 +18,6 @@ struct RestoredInvoice {
             (invoice.collection, invoice.interrupted) = (.held, .none)
             // The merchant has to see an invoice that its customer may have paid.
             try TentativeInvoice(work: work).confirm(&invoice)
-        }
-    }
-
-    /// Corrects the balance if an adopted charge differs from its paid invoice by a debt that is
-    /// new since the restore. The original has collected or waived an older one elsewhere.
-    func correctDebt(after invoice: Invoice) throws(BillingStop) {
-        let (balance, excess) = (
-            CustomerBalance(work: work), invoice.amountPaid - invoice.amountDue
-        )
-        if excess < 0 {
-            let uncollected = min(-excess, invoice.amountDue - invoice.total, balance.newDebt)
-            balance.carry(max(0, uncollected), from: invoice, as: .unappliedFromInvoice)
-        }
-        guard excess > 0, excess <= balance.newDebt else { return }
-        // The original had heard of it too, and has put it on another invoice than the copy.
-        let running: [Subscription] = try work.all(work.billing.subscriptions.map(\.stem))
-        let ids = (running.flatMap(\.invoices) + work.billing.invoices).filter { $0 != invoice.id }
-        let others: [Invoice] = try work.all(ids.map(\.stem))
-        let debts = others.filter { $0.status == .open && $0.currency == invoice.currency }
-            .map { $0.amountDue - $0.total }
-        if debts.contains(excess) || balance.amount(in: invoice.currency) == excess {
-            balance.carry(-excess, from: invoice, as: .appliedToInvoice, key: "collected debt")
         }
     }
 

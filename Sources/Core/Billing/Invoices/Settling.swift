@@ -1,11 +1,13 @@
 import Payments
 import Primitives
+import Records
 
 /// Ends an open invoice: pays it, voids it, or writes it off. The caller stores the invoice.
 struct Settling {
     let work: BillingWork
 
     func pay(_ invoice: inout Invoice, amount: Int64) throws(BillingStop) {
+        let wasRunning = invoice.isRunning
         invoice.status = .paid(at: work.now, isOutOfBand: false)
         (invoice.amountPaid, invoice.isAttempted) = (amount, true)
         close(&invoice, cancelsPayment: false)
@@ -19,9 +21,9 @@ struct Settling {
         // A purchase that a discount or a credit has paid is a purchase too.
         if invoice.lines.contains(where: { $0.billed.amount > 0 }) { work.billing.hasPaid = true }
         // Only a payment that a restore has adopted can have another amount. That was right for
-        // the original's version of the invoice, so the difference is neither owed nor credited.
+        // the original's version of the invoice, so the difference counts only against debts.
         invoice.amountOverpaid += max(0, amount - invoice.amountDue)
-        try RestoredInvoice(work: work).correctDebt(after: invoice)
+        RestoredDebt(work: work).settle(invoice, byOwnAttempt: wasRunning)
         work.billing.isDelinquent = false
         try Standing(work: work).recover(by: invoice)
     }
@@ -89,6 +91,7 @@ struct Settling {
         CustomerBalance(work: work).carry(
             lost, from: invoice, as: .adjustment, key: "recount \(invoice.version)",
             description: "\(lost > 0 ? "Failed" : "Recovered") payment of invoice \(name)")
+        RestoredDebt(work: work).net(at: invoice)
     }
 
     private func note(_ amount: Int64, of payment: PaymentID?, in invoice: inout Invoice) {
