@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 import stripe
 from support.demo import binary, run
-from support.paths import CLIENTS
+from support.paths import CLIENTS, ROOT
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 
 NUMBER = "4000056655665556"
@@ -173,7 +173,7 @@ def test_an_interrupted_move_is_cleaned_up_and_touches_nothing_else(tmp_path: Pa
 
     # Each path and parameter in the sources of a move has been sent.
     sent = json.dumps([(it["path"], it["parameters"]) for it in recording["calls"]])
-    sources = [CLIENTS.parents[1] / "Sources" / it for it in ("Server/Mover", "Core/Moving")]
+    sources = [ROOT / "Sources" / it for it in ("Server/Mover", "Core/Moving")]
     text = "".join(it.read_text() for folder in sources for it in folder.rglob("*.swift"))
     words = set(
         re.findall(r'[")](/[a-z_/]*[a-z])', text) + re.findall(r'[ \[]\("([a-z_]+)", ', text)

@@ -164,7 +164,7 @@ def test_the_example_calls_work_and_the_example_responses_fit_their_schemas(
     if os.environ.get("SUNNY_RECORD") == "1":
         made = {name: {"value": answers[f"create{name}"]} for name in SHOWN}
         text = yaml.safe_dump({"components": {"examples": made}}, sort_keys=False)
-        head = "# Responses to the example calls, recorded by Tests/Clients/reference/test_references.py.\n"
+        head = "# Responses to the example calls, recorded by test_references.py.\n"
         (OPENAPI / "examples.yaml").write_text(
             head + text.replace(demo.base, "https://pay.example")
         )

@@ -73,7 +73,8 @@ enum OversightControls {
             "11.5.1", "Intrusions are detected", .operations, "CC7.2", "8.16",
             tests: [
                 "operate/reputation::a_decoy_key_answers_as_an_unknown_one_and_names_its_place",
-                "operate/reputation::wrong_keys_and_sign_ins_add_up_and_declines_of_test_mode_do_not",
+                "operate/reputation::"
+                    + "wrong_keys_and_sign_ins_add_up_and_declines_of_test_mode_do_not",
             ], duty: "Sunny sees only its API: watch the rest of the network."),
         Control(
             "11.5.2", "Changes of critical files are noticed", .operations, "CC7.1", "8.9",

@@ -11,7 +11,7 @@
 //     groups that are short, dates, amounts, or end in a Unix time  pass
 //     other groups                                                  need a card word or an expiry
 //
-// Only whole words count here. `Tests/Core/PaymentsTests/OrderNumberTests.swift` counts the refusals.
+// Only whole words count here. `PaymentsTests/OrderNumberTests.swift` counts the refusals.
 
 extension CardNumberSearch {
     func isEvident(_ groups: Groups) -> Bool {

@@ -1,7 +1,7 @@
 /// The declared fate of some parameters of Stripe's API. A parameter that a route reads and obeys
 /// needs none: the OpenAPI file declares it.
 ///
-/// `Tests/Clients/reference/test_parameters.py` reads the files of this folder, holds them against Stripe's
+/// `test_parameters.py` reads the files of this folder, holds them against Stripe's
 /// SDK and a running node, and writes `docs/reference/api/parameters.md` from them.
 struct ParameterFate: Sendable {
     enum Kind: Sendable {

@@ -1,4 +1,4 @@
-# Responses to the example calls, recorded by Tests/Clients/reference/test_references.py.
+# Responses to the example calls, recorded by test_references.py.
 components:
   examples:
     Customer:
