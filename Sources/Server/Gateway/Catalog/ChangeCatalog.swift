@@ -1,5 +1,4 @@
 import Cluster
-import Gateway
 import Payments
 import Primitives
 

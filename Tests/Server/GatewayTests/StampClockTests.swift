@@ -1,4 +1,5 @@
 import Cluster
+import Gateway
 import Primitives
 import Testing
 

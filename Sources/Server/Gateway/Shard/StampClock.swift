@@ -1,3 +1,4 @@
+package import Cluster
 package import Primitives
 
 /// The stamps that a leader gives to its shard's entries during one term.
