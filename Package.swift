@@ -347,6 +347,13 @@ let server = layer(
                 "CDocuments", "Environment", "Firewall", "Payments", "Primitives", "Requests",
                 "Risk", "Rules", "Telemetry", "Vault", "WebAssets", "WebWire",
             ], excluding: ["openapi"]),
+        .target(name: "CLanguages", sources: ["languages.c"]),
+        room(
+            "PayerPages",
+            [
+                "CLanguages", "Environment", "MerchantAPI", "Payments", "Primitives", "Records",
+                "Requests", "Risk", "Vault", "WebAssets", "WebWire",
+            ], excluding: ["Languages"]),
         room("EdgeWire", ["Firewall", "MerchantAPI", "Primitives", "Vault"]),
         room(
             "ISO8583Link",

@@ -119,7 +119,7 @@ def answers(demo: ProcessorDemo, merchant: str, ids: set[str]) -> dict[str, Any]
 
 
 def missing_kinds(folder: Path) -> list[str]:
-    source = ROOT / "Sources/Core/Payments/Records/RecordKind.swift"
+    source = ROOT / "Sources/Core/Payments/Objects/RecordKind.swift"
     with closing(sqlite3.connect(folder / "eu-1/state.sqlite")) as state:
         stored = {row.kind for row in stored_rows(state)}
     missing, number = [], 0

@@ -29,12 +29,35 @@ struct TidyTests {
 
     @Test("payments, links and the gateway import no protocol of processors")
     func processors() {
-        let neutral = Self.services.union(["Payments", "Connectors", "Links", "Gateway"])
+        let neutral = Self.services.union(["Payments", "Records", "Connectors", "Links", "Gateway"])
         let importers = files.filter { file in
             neutral.contains(file.room ?? "") && file.has(".swift")
                 && file.swift.imports.contains { $0.module.hasPrefix("ISO8583") }
         }
         #expect(importers.map(\.path) == [])
+    }
+
+    @Test("a change of a record compiles neither the engine, nor a connector or a link")
+    func records() {
+        let above = dependents(of: "Records")
+        #expect(above.isSuperset(of: ["Billing", "Gateway", "Edge"]))
+        #expect(above.filter { $0.contains(/^Payments$|Connectors?$|Links?$/) } == [])
+        let naming = files.filter { $0.room == "Payments" && $0.text.mentions("MerchantRecord") }
+        #expect(naming.map(\.path) == [])
+    }
+
+    /// The targets that import `module`, also through others.
+    private func dependents(of module: String) -> Set<String> {
+        var importers: [String: Set<String>] = [:]
+        for file in files {
+            guard let room = file.room else { continue }
+            for line in file.swift.imports { importers[line.module, default: []].insert(room) }
+        }
+        var (found, open) = (Set<String>(), [module])
+        while let next = open.popLast() {
+            open += importers[next, default: []].filter { found.insert($0).inserted }
+        }
+        return found
     }
 
     private static let services: Set = [

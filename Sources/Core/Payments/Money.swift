@@ -63,9 +63,9 @@ public struct FeeSchedule: Hashable, Sendable {
         self.currency = currency
     }
 
-    var fixed: FixedFees { FixedFees(charge: fixedMinorUnits, dispute: disputeMinorUnits) }
+    package var fixed: FixedFees { FixedFees(charge: fixedMinorUnits, dispute: disputeMinorUnits) }
 
-    func with(_ fixed: FixedFees, in currency: Currency?) -> FeeSchedule {
+    package func with(_ fixed: FixedFees, in currency: Currency?) -> FeeSchedule {
         FeeSchedule(
             basisPoints: basisPoints, fixedMinorUnits: fixed.charge,
             disputeMinorUnits: fixed.dispute, currency: currency)

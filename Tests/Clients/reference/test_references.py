@@ -46,7 +46,7 @@ def test_each_event_type_has_one_fate(monkeypatch: pytest.MonkeyPatch) -> None:
         return set(re.findall(r'"([a-z_]+\.[a-z_.\d]+)"', file.read_text()))
 
     sent, unsent = generator("events", monkeypatch).fates()
-    assert set(sent) == types_in(ROOT / "Sources/Core/Payments/Events/EventType.swift")
+    assert set(sent) == types_in(ROOT / "Sources/Core/Payments/Objects/EventType.swift")
     known = types_in(Path(stripe.__file__).parent / "params/_webhook_endpoint_create_params.py")
     assert len(known) > 250
     patterns = sent + [it for types in unsent.values() for it in types]

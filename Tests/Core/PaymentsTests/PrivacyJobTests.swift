@@ -59,7 +59,7 @@ import Testing
             .exported([customer], events: [7]),
         ]
         let refusals: [PrivacyRefusal] = [
-            .noSuchObject(customer), .wrongStatus, .jobsExhausted, .legalHold,
+            .noSuchObject(id: customer.description), .wrongStatus, .jobsExhausted, .legalHold,
         ]
         try check(states)
         try check([MerchantRecord.privacy(try new())])

@@ -51,7 +51,7 @@ import Testing
 
     @Test("the refusal for a missing record has a tag of its own")
     func missing() throws {
-        for kind in RecordKind.allCases where kind.schema.tags.missing != nil {
+        for kind in RecordKind.allCases where kind.missingTag != nil {
             let refusal = ObjectRefusal.noSuchRecord(RecordID(kind, stem))
             #expect(try ObjectRefusal(encoded: refusal.encoded) == refusal)
         }

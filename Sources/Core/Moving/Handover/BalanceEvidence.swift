@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 public import WebWire
 
 /// Tells the gateway's adjustments of a customer's balance at Stripe from all others. Each is

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 public import WebWire
 
 /// A moving customer, as the gateway and Stripe show it now. Every step follows from this alone.
@@ -56,13 +57,13 @@ public struct SourceSide: Sendable {
         /// With its marker.
         public let json: JSONValue
         /// As if it had no marker; nil for one that cannot be copied.
-        public let copy: Payments.Subscription?
+        public let copy: Records.Subscription?
         /// Whether it lacks a copy because of its own terms, and not of its card.
         public var isUnsupported = false
         /// The lines of its newest invoices that are not void. Needed once its marker has ended it.
         public var lines: [JSONValue] = []
 
-        public init(id: SubscriptionID, json: JSONValue, copy: Payments.Subscription?) {
+        public init(id: SubscriptionID, json: JSONValue, copy: Records.Subscription?) {
             (self.id, self.json, self.copy) = (id, json, copy)
         }
 

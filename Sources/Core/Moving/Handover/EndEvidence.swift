@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 public import WebWire
 
 /// The gateway's own facts and Stripe's events about a subscription that ends with its period.

@@ -1,6 +1,7 @@
 public import Billing
-public import Payments
+import Payments
 import Primitives
+public import Records
 import WebWire
 
 // Safety:

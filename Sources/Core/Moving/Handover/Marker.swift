@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 public import WebWire
 
 /// The entry in an object's metadata at Stripe that tells the gateway's cancellations and balance

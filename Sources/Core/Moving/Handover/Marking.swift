@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Ends a customer's subscriptions at Stripe at their periods' ends: all of them, or none.

@@ -1,6 +1,7 @@
 public import Connectors
 public import Payments
 public import Primitives
+public import Records
 import StripeConnector
 import WebWire
 

@@ -1,5 +1,6 @@
-public import Payments
+import Payments
 import Primitives
+public import Records
 
 /// Gives a subscription that renews here the plans that it had at Stripe under the same ids.
 /// Release 0.4.0 took the catalog's. An item that the shop has put on that plan stays, and no

@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Holds a customer's promises to what Stripe shows. This is the check before the first charge.

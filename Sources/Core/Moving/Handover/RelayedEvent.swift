@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 public import WebWire
 
 /// The side that has made a change at Stripe.

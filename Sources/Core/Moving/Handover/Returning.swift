@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Gives a customer back to Stripe, with the changes that were made here. The markers go last.

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 
 /// Follows the fields of a moved customer that have changed only at Stripe: a three-way merge whose
 /// base is the last read.

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 public import WebWire
 
 /// The webhook endpoints at Stripe, and the changes that put the gateway between them and the shop.

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 public import WebWire
 
 /// The stems of an owner's rows. They are digests, which the shard computes.

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 import StripeConnector
 public import WebWire
 

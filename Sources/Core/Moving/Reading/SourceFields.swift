@@ -1,5 +1,6 @@
-package import Payments
+import Payments
 import Primitives
+package import Records
 package import WebWire
 
 /// One of Stripe's objects. A member that is missing or out of range makes the object stay.

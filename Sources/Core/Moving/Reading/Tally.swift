@@ -1,4 +1,5 @@
-public import Payments
+import Payments
+public import Records
 
 /// The reason why one of Stripe's objects does not move.
 public struct Stay: Error, Hashable, Sendable {

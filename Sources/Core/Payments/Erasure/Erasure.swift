@@ -171,18 +171,3 @@ extension SetupIntent {
         return copy
     }
 }
-
-extension Outcome {
-    public var erased: Outcome {
-        switch self {
-        case .payment(let payment): .payment(payment.erased)
-        case .declined(let payment, let attempt): .declined(payment.erased, attempt: attempt)
-        case .incrementDeclined(let payment, let attempt, let number):
-            .incrementDeclined(payment.erased, attempt: attempt, number: number)
-        case .refund(let payment, let number): .refund(payment.erased, number: number)
-        case .paymentMethod(let method): .paymentMethod(method.erased)
-        case .record(let record): .record(record.erased)
-        case .refused(let refusal, let payment): .refused(refusal, payment?.erased)
-        }
-    }
-}

@@ -210,7 +210,7 @@ public struct PaymentMethod: Hashable, Sendable {
     /// Whether it is a SEPA method that was copied from a processor, and waits for its IBAN. Only
     /// the shard can tell, as answers have no sealed numbers.
     public var lacksAccountNumber: Bool {
-        instrument.kind == .sepaDebit && sealedCard.isEmpty && id.stem.text.hasSuffix(Alias.mark)
+        instrument.kind == .sepaDebit && sealedCard.isEmpty && id.stem.text.hasSuffix(IdentifierStem.aliasMark)
             && self != erased
     }
 
@@ -429,32 +429,9 @@ extension PaymentMethodUpdate: BinaryCodable {
     }
 }
 
-extension PaymentMethod: StoredRecord {
-    public static var kind: RecordKind { .method }
-
-    public init?(record: MerchantRecord) {
-        guard case .method(let found) = record else { return nil }
-        self = found
-    }
-
-    public var header: RecordHeader {
-        RecordHeader(
-            stem: id.stem, owner: MerchantMode(merchant: merchant, isLive: isLive),
-            created: created, version: version, metadata: metadata,
-            outlivesRestore: owner == .detached,
-            person: DataSubject(customer: customer, objects: [id.stem]))
-    }
-
-    public var aging: Aging { Aging(customer: customer) }
-    public var label: String { "payment method \(id)" }
-    public var texts: FreeTexts {
-        FreeTexts().with(billing.texts, under: "billing_details").with(metadata)
-    }
-}
-
 extension PaymentMethod {
     /// The next version of a customer's method; the same one where nothing changes.
-    func edited(by update: PaymentMethodUpdate) throws(Refusal) -> PaymentMethod {
+    package func edited(by update: PaymentMethodUpdate) throws(Refusal) -> PaymentMethod {
         guard customer != nil else { throw .object(.methodNotAttached(id)) }
         try requireProcessorsExpiry(in: update)
         let next = applying(update)

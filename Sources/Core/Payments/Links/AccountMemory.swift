@@ -5,7 +5,7 @@ public struct AccountMemory: Hashable, Sendable {
     /// The account of the cards, payments and move; nil until a key has told it.
     public private(set) var id: String?
     /// The account of the present key; nil until that key has told it.
-    public internal(set) var keyAccount: String?
+    public package(set) var keyAccount: String?
     /// Set while some cards may be at an earlier account.
     private var changes: Changes?
 

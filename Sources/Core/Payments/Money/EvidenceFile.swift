@@ -32,7 +32,7 @@ public struct EvidenceFile: Hashable, Sendable {
     }
 
     public let id: FileID
-    public internal(set) var purpose = Purpose.evidence
+    public package(set) var purpose = Purpose.evidence
     public let owner: MerchantMode
     public let created: Timestamp
     public private(set) var name: String
@@ -134,23 +134,4 @@ extension EvidenceFile: BinaryCodable {
         payments = try reader.field()
         expires = try reader.field()
     }
-}
-
-extension EvidenceFile: StoredRecord {
-    public static var kind: RecordKind { .file }
-
-    public init?(record: MerchantRecord) {
-        guard case .money(.file(let found)) = record else { return nil }
-        self = found
-    }
-
-    public var header: RecordHeader {
-        RecordHeader(
-            stem: id.stem, owner: owner, created: created, version: version,
-            isDeleted: state != .stored, due: expires)
-    }
-
-    public var aging: Aging { Aging(followsTestClock: true, isUnfinished: state != .removed) }
-    public var label: String { "file \(id)" }
-    public var texts: FreeTexts { ["file": name] }
 }

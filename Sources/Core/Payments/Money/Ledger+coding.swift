@@ -155,3 +155,20 @@ extension LedgerEntry: BinaryCodable {
         return postings
     }
 }
+
+extension FeeSchedule: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(basisPoints, fixedMinorUnits, disputeMinorUnits)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        let basisPoints: Int64 = try reader.field()
+        let fixed: Int64 = try reader.field()
+        let dispute: Int64 = try reader.field()
+        let amounts = 0...Money.chargeMaximum
+        guard (0...10_000).contains(basisPoints), amounts.contains(fixed), amounts.contains(dispute)
+        else { throw .invalid(what: "fees", offset: start) }
+        self.init(basisPoints: basisPoints, fixedMinorUnits: fixed, disputeMinorUnits: dispute)
+    }
+}

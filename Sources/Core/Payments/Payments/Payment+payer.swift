@@ -270,3 +270,13 @@ extension PayerInput: BinaryCodable {
         }
     }
 }
+
+extension Payment {
+    /// From the acceptance of a debit to its end, also while the bank is asked about it.
+    package var isDebiting: Bool {
+        guard case .processing(let number) = status else { return false }
+        return attempts.look(number) {
+            $0.method.instrument.kind.rules?.mechanism == .debit && $0.isPendingCharge
+        }
+    }
+}

@@ -34,7 +34,7 @@ public struct PaymentUpdate: Hashable, Sendable {
     public init() {}
 
     /// The changed terms that only a payment without an attempt under way can have.
-    var isForOpenPayments: Bool {
+    package var isForOpenPayments: Bool {
         amount != nil || capture != nil || customer != .keep || futureUsage != .keep
             || methods != .keep || wording != Wording()
     }
