@@ -186,7 +186,7 @@ extension CardFacts {
     fileprivate static let adoptedExpiry = CardExpiry(month: 1, year: 2000)!
 
     /// Whether adoption has made it up, for a record that shows no card.
-    var isUnknown: Bool { lastFour == "0000" && expiry == Self.adoptedExpiry }
+    var isUnknown: Bool { lastFour == LastFour.blank && expiry == Self.adoptedExpiry }
 }
 
 extension Payment {
@@ -216,7 +216,7 @@ extension AcquirerRecord {
         let card = CardFacts(
             brand: CardBrand(
                 numberDigits: maskedNumber.utf8.prefix(6).map { $0 & 15 }, in: version),
-            lastFour: String(("0000" + maskedNumber).suffix(4)),
+            lastFour: String((LastFour.blank + maskedNumber).suffix(4)),
             expiry: CardFacts.adoptedExpiry, funding: .unknown,
             fingerprint: Base62.random(16, from: random), hasVerificationCode: false)
         var terms = PaymentTerms(

@@ -106,8 +106,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await NoticeKeeper(treasury: self).take(notice, at: place, isOwn: isOwn)
     }
 
-    package func mayHaveLine(of payment: Payment) async -> Bool {
-        await HeldOrderDesk(treasury: self).mayHaveLine(of: payment)
+    package func lines(like payment: Payment) async -> [ChargeClues] {
+        await HeldOrderDesk(treasury: self).lines(like: payment)
     }
 
     package func adopt(lost notice: ProcessorNotice, from source: BookSource) async -> Bool {

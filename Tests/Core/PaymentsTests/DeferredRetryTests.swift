@@ -6,7 +6,13 @@ import Testing
 
 /// Why a deferred payment waits in a restored cluster.
 @Suite struct DeferredRetryTests {
-    private let hold = NamelessCharge(in: Fixture.usd, ofCardEndingIn: 4242)
+    private func waits(for found: ClearingBreak, isCut: Bool = false, link: String = "east") -> Bool
+    {
+        let lines = ChargeClues.nameless(among: [found], isCut: isCut) { $0 == link }
+        let hold = ChargeClues(deferred: Walk(.manual).after(.deferring()).payment)
+        return RepeatRule(for: .expiry, age: .old, awaitsRecords: false)
+            .verdict(on: hold, among: lines) == .wait
+    }
 
     private func found(_ detail: String = "", currency: String = "usd") -> ClearingBreak {
         var found = ClearingBreak(
@@ -18,13 +24,13 @@ import Testing
     }
 
     @Test("only a line of its currency and mode may be a hold's capture") func otherLines() {
-        #expect(hold.mayBe(among: [found()], isCut: false) { $0 == "east" })
-        #expect(!hold.mayBe(among: [found()], isCut: false) { $0 == "west" })
-        #expect(!hold.mayBe(among: [found(currency: "eur")], isCut: false) { _ in true })
+        #expect(waits(for: found()))
+        #expect(!waits(for: found(), link: "west"))
+        #expect(!waits(for: found(currency: "eur")))
     }
 
     @Test("a list that is cut off may lack the capture") func cutList() {
-        #expect(hold.mayBe(among: [found(currency: "eur")], isCut: true) { _ in true })
+        #expect(waits(for: found(currency: "eur"), isCut: true))
     }
 
     @Test("a break about a part stays one when it names ended lines") func part() throws {

@@ -778,10 +778,15 @@ private struct Copy {
 
     @Test("a line with card digits has no twin on another card") func digits() throws {
         var line = Copy(.automatic).line(.sale, 700, 20)
-        #expect(LostLine.host(line).mayBeOfCard(endingIn: 4444))
-        line.detail = "A1B2C3-77-4242"
-        let fitting = ([4242, 4444, 0] as [Int64]).filter(LostLine.host(line).mayBeOfCard)
-        #expect(fitting == [4242, 0])
+        func fits(_ digits: String) -> Bool {
+            let method = Fixture.snapshot(lastFour: digits, brand: .visa)
+            let paid = Walk(.automatic, method: method).after(.confirm(method: nil)).payment
+            return WatchedCharge(paid, .later).clues.likeness(to: ChargeClues(.host(line)))
+                == .nameless
+        }
+        #expect(fits("4444"))
+        line.detail = "A1B2C3-77-0042"
+        #expect(["0042", "4444", "0000"].filter(fits) == ["0042", "0000"])
     }
 
     @Test("the refund of a double ends its mirror, and leaves a third charge a twin with money")

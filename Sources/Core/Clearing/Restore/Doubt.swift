@@ -66,6 +66,10 @@ public struct Doubt: Hashable, Sendable {
 
     public var isOpen: Bool { closer == nil }
 
+    public func mayLackAttempts(isLive mode: Bool) -> Bool {
+        isOpen && !isBank && !hasAllAttempts && isLive == mode
+    }
+
     /// The merchant of an account that is not the gateway's.
     public var merchant: MerchantID? { BookSource(source)?.merchant }
 
@@ -177,7 +181,7 @@ public struct WindowOfDoubt: Hashable, Sendable {
     public func mayLackAttempts(of owner: MerchantMode) -> Bool {
         openCount > 0
             && doubts.values.contains {
-                $0.isOpen && !$0.isBank && !$0.hasAllAttempts && $0.isLive == owner.isLive
+                $0.mayLackAttempts(isLive: owner.isLive)
                     && $0.merchant ?? owner.merchant == owner.merchant
             }
     }

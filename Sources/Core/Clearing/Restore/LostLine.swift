@@ -43,14 +43,6 @@ public enum LostLine: Hashable, Sendable {
         }
     }
 
-    /// False where it tells other last four digits of the card. Zero stands for unknown ones.
-    public func mayBeOfCard(endingIn digits: Int64) -> Bool {
-        guard case .host(let line) = self, let own = Int64(line.particulars.lastFour) else {
-            return true
-        }
-        return own == digits || own == 0 || digits == 0
-    }
-
     public var isRefund: Bool {
         switch self {
         case .host(let line): line.kind == .refund

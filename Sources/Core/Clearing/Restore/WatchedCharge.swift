@@ -41,6 +41,12 @@ public struct WatchedCharge: Hashable, Sendable {
 
     public var id: String { "charge \(payment)" + (isCapture ? " capture" : "") }
 
+    /// The row has its merchant and its amount only as digests.
+    public var clues: ChargeClues {
+        let digits = String((LastFour.blank + String(rank % 10_000)).suffix(4))
+        return ChargeClues(id: payment, digits: LastFour(recorded: digits))
+    }
+
     /// The second row of a hold that is captured with another amount. Files and reports have only
     /// the capture of a lost hold, so its twin has that amount.
     public func capture(of charged: Payment) -> WatchedCharge? {
@@ -73,7 +79,8 @@ public struct WatchedCharge: Hashable, Sendable {
         }
     }
 
-    /// The ranks of its possible twins: a lost charge without digits fits every card.
+    /// The ranks of the rows that `RepeatRule` gets to compare with it. A later charge without
+    /// digits has no card, and so repeats none with digits.
     public var twinRanks: [ClosedRange<Int64>] {
         let blank = rank - rank % 10_000
         guard side == .lost else {
@@ -88,10 +95,12 @@ extension Doubt {
     ///
     /// - Parameter isOpen: whether an attempt may still repeat a lost one, however new it is.
     public func mayBeRepeated(by payment: Payment, isOpen: Bool) -> Bool {
-        isOpen
-            || payment.created
-                < end.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+        let isRecent =
+            payment.created
+            < end.advanced(byMilliseconds: RetryWindow.milliseconds)
             || payment.attempts.last?.presence.offline.map { $0.storedAt < end } == true
+        let rule = RepeatRule(for: .paid, age: isRecent ? .recent : .new, awaitsRecords: isOpen)
+        return rule.verdictWithoutCharges == .watch
     }
 
     /// The row for a step that cancels a deferred payment from before the opening. One that ends as

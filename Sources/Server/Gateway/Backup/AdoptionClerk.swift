@@ -49,8 +49,8 @@ package struct AdoptionClerk {
             namesake: lost.namesake)
         guard let attempt = payment.attempts.last, attempt.arrangement == nil else { return all }
         let digits = attempt.method.instrument.lastFour
-        let part = AdoptedRequests.likeness(ofAnyPartOf: payment, digits)
-        return all + [.backup(.adopted(request: part, payment.id))]
+        let part = AdoptedKey.part(payment.terms.amount.currency, digits: digits, payment.mode)
+        return all + [part.fact(naming: payment.id)]
     }
 
     /// - Parameter method: a card that has no row yet.
@@ -101,18 +101,45 @@ package struct AdoptionClerk {
 
     /// The rows by which the repetitions of adopted requests are refused.
     package func requests(behind events: [PaymentEvent], of payment: Payment) -> [ShardEvent] {
-        events.compactMap { event -> PaymentCommand? in
+        events.compactMap { event -> AdoptedKey? in
             switch event {
             case .attemptStarted(let start)
             where [.succeeded, .requiresCapture].contains(payment.status.name):
-                .confirm(method: start.method)
-            case .captured(let capture): .capture(amount: capture.amount)
-            case .refundCreated(let refund):
-                .refund(amount: refund.amount, reason: nil, metadata: [])
+                .charge(
+                    payment.terms.amount, digits: start.method.instrument.lastFour, payment.mode)
+            case .captured(let capture): .capture(payment.id, amount: capture.amount)
+            case .refundCreated(let refund): .refund(payment.id, amount: refund.amount)
             default: nil
             }
-        }.compactMap { AdoptedRequests.likeness(of: $0, on: payment) }
-            .map { .backup(.adopted(request: $0, payment.id)) }
+        }.map { $0.fact(naming: payment.id) }
+    }
+
+    /// The facts that list the new sales of an adoption's entry, so that invoices can claim them.
+    /// Adoptions do not overlap.
+    package func listing(_ facts: [ShardEvent]) async -> [ShardEvent] {
+        var (ends, listed) = ([String: PaymentID](), [ShardEvent]())
+        for case .payment(_, _, let events) in facts {
+            guard case .created(let new)? = events.first, new.terms.capture == .automatic,
+                let digits = new.method?.instrument.lastFour, !Self.namesPayment(events)
+            else { continue }
+            let owner = MerchantMode(merchant: new.merchant, isLive: new.isLive)
+            for list: AdoptedKey.List in [
+                .all(owner), .alike(new.terms.amount, digits: digits, owner),
+            ] {
+                let end = AdoptedKey.last(list)
+                var last = ends.updateValue(new.id, forKey: end.id)
+                if last == nil { last = await replica.adopted(end) }
+                listed += [AdoptedKey.after(last, list), end].map { $0.fact(naming: new.id) }
+            }
+        }
+        return listed
+    }
+
+    private static func namesPayment(_ events: [PaymentEvent]) -> Bool {
+        for case .attemptStarted(let start) in events {
+            if case .payment? = start.arrangement?.naming { return true }
+        }
+        return false
     }
 
     /// The facts of a payout that the original has sent; none if the shard has sent it too. A lost

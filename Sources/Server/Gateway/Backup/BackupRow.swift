@@ -13,7 +13,7 @@ public enum BackupRow: Hashable, Sendable {
     /// The links for which the archive may promise `archive_first`. From version 21 on.
     case archivedFirst([String])
     /// A movement of money whose idempotency key was lost, by what a retry would ask for.
-    /// `AdoptedCharges` keeps its lists and claims in such rows too.
+    /// `AdoptedKey` has all uses of such rows.
     case adopted(request: String, PaymentID)
     /// From version 21 on.
     case doubt(Doubt)

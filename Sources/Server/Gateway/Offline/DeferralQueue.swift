@@ -155,7 +155,8 @@ actor DeferralQueue: LoopActor {
                     inFlight.count >= Self.inFlightCountMax || shard.host.isMovingNow
                 { await loop.sleep(for: Self.pace) }
                 guard self.shard != nil, entries[id]?.turn != nil,
-                    shard.endsDeferral(from: turn.stamp) || shard.hasLink(for: owner),
+                    shard.verdict(onDeferralFrom: turn.stamp, of: owner) == .fail
+                        || shard.hasLink(for: owner),
                     inFlight.insert(id).inserted
                 else { continue }
                 loop.spawn { await send(id, in: shard) }
@@ -174,10 +175,9 @@ actor DeferralQueue: LoopActor {
         for (id, entry) in entries {
             guard let turn = entry.turn, stalled[id]?.end ?? loop.now <= loop.now else { continue }
             let now = entry.owner.isLive ? live : test
-            let isReady =
-                served.contains(entry.owner) && turn.notBefore ?? now <= now
-                && !shard.doubtsDeferral(from: turn.stamp, of: entry.owner)
-            if isReady || shard.endsDeferral(from: turn.stamp) {
+            let isReady = served.contains(entry.owner) && turn.notBefore ?? now <= now
+            let verdict = shard.verdict(onDeferralFrom: turn.stamp, of: entry.owner)
+            if isReady && verdict == .send || verdict == .fail {
                 due.append((id, entry.owner, turn))
             }
         }
@@ -207,14 +207,12 @@ extension ShardGateway {
         onLoop { $0.openedAt }.map { stamp <= $0 } ?? false
     }
 
-    /// Whether a restore has lost the later fate of a deferral, which the original may have sent.
-    nonisolated func endsDeferral(from stamp: Timestamp) -> Bool {
-        wasRestored(after: stamp) && !onLoop { $0.hasReplayed }
-    }
-
-    /// Whether a deferral waits, as the original may have sent it after the archive's end.
-    nonisolated func doubtsDeferral(from stamp: Timestamp, of owner: MerchantMode) -> Bool {
-        wasRestored(after: stamp) && window.mayLackAttempts(of: owner)
+    /// The part of the verdict that needs no read. `DeferralSteps` has the whole.
+    fileprivate nonisolated func verdict(onDeferralFrom stamp: Timestamp, of owner: MerchantMode)
+        -> RepeatVerdict
+    {
+        guard wasRestored(after: stamp) else { return .send }
+        return LostCharges(self).rule(for: .deferral, of: owner, age: .old).verdictWithoutCharges
     }
 
     fileprivate nonisolated func hasLink(for owner: MerchantMode) -> Bool {

@@ -69,78 +69,62 @@ struct DeferralSteps {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
-        let oldest = AdoptedRequests(shard: shard).oldestRequest(behind: deferral, of: payment)
-        guard shard.wasRestored(after: oldest) else { return .expire }
-        if shard.doubtsDeferral(from: oldest, of: payment.mode) { return .deferral(.extend) }
-        // The line is read first, as an operator may be adopting it.
-        let hasLine = await shard.treasury?.mayHaveLine(of: payment) == true
-        if await awaitsOperator(payment) || hasLine { return .deferral(.extend) }
-        return await holdsForPart(payment) ? .deferral(.extend) : .expire
+        return await verdict(for: .expiry, deferral, of: payment) == .send
+            ? .expire : .deferral(.extend)
     }
 
-    /// Opens a break where a charge that was adopted without its payment may be this deferral's.
-    /// An operator's word that the shop has not canceled it does not answer that.
-    private func awaitsOperator(_ payment: Payment) async -> Bool {
+    /// Asks `RepeatRule`, and opens the break of a hold. An open break makes the deferral wait.
+    private func verdict(
+        for claimant: RepeatRule.Claimant, _ deferral: Deferral, of payment: Payment
+    ) async -> RepeatVerdict {
+        let (lost, own) = (LostCharges(shard), ChargeClues(deferred: payment))
+        let rule = lost.rule(for: claimant, deferral, of: payment)
+        var charges = await lost.charges(naming: payment)
+        let first = rule.verdict(on: own, among: charges)
+        guard first == .send, rule.age != .new else { return first }
+        // The lines are read first, as an operator may be adopting one.
+        if claimant == .expiry { charges += await shard.treasury?.lines(like: payment) ?? [] }
         let held = await shard.replica.clearingBreak(HeldOrder.deferral(payment.id).breakID)
-        if let held, held.twin != nil { return held.resolution == nil }
-        guard let twin = await adopted(like: payment, { AdoptedRequests.likeness(of: payment, $0) })
-        else { return held != nil && held?.resolution == nil }
-        let detail = "it waits, as the adopted payment \(twin.id) may be its charge"
-        await hold(payment, at: twin.link, detail, twin: twin.id)
-        return true
-    }
-
-    /// Opens a break, once, where a host's lost charge may be a part of this hold. One that is sent
-    /// needs none, as its capture is compared with the lost ones.
-    private func holdsForPart(_ payment: Payment) async -> Bool {
-        guard payment.terms.capture == .manual,
-            case let held = await shard.replica.clearingBreak(
-                HeldOrder.deferral(payment.id).breakID),
-            held?.twin == nil, held?.namesPart != true,
-            let other = await adopted(
-                like: payment, { AdoptedRequests.likeness(ofAnyPartOf: payment, $0) })
-        else { return false }
-        await hold(payment, at: other.link, ClearingBreak.text(ofPart: other.id), twin: nil)
-        return true
-    }
-
-    /// - Parameter likeness: for a card's last four digits.
-    private func adopted(like payment: Payment, _ likeness: (String) -> String) async
-        -> (id: PaymentID, link: String)?
-    {
-        guard let own = payment.deferral?.method.instrument.lastFour else { return nil }
-        let requests = AdoptedRequests(shard: shard)
-        // Adoption fills in zeros where a record has no digits of the card.
-        for digits in await requests.matchesByAmount(payment) ? [own, "0000"] : [own] {
-            guard let other = await requests.find(likeness(digits)),
-                let adopted = await shard.replica.payment(other), adopted.deferral == nil,
-                let link = adopted.attempts.last?.trace.link
-            else { continue }
-            return (other, link)
+        let isHeld = held != nil && held?.resolution == nil
+        // An operator is asked once about a twin, and once about a part. The word that the shop
+        // has not canceled the payment answers neither.
+        if held?.twin == nil {
+            let parts = !isHeld && held?.namesPart != true
+            charges += await lost.charges(like: deferral, of: payment, parts: parts)
         }
-        return nil
+        let verdict = rule.verdict(on: own, among: charges)
+        if case .hold(let reason, let charge) = verdict, let other = charge.id {
+            await hold(payment, for: reason, by: other)
+        }
+        return verdict == .send && isHeld ? .wait : verdict
     }
 
-    private func hold(_ payment: Payment, at link: String, _ detail: String, twin: PaymentID?) async
+    private func hold(_ payment: Payment, for reason: RepeatVerdict.Reason, by other: PaymentID)
+        async
     {
+        guard let link = await shard.replica.payment(other)?.attempts.last?.trace.link else {
+            return
+        }
+        let detail =
+            reason == .part
+            ? ClearingBreak.text(ofPart: other)
+            : "it waits, as the adopted payment \(other) may be its charge"
         var found = ClearingBreak(
             id: HeldOrder.deferral(payment.id).breakID, kind: .unproven, source: link,
             subject: "\(payment.id)", detail: detail, since: shard.clock.now(isLive: payment.isLive)
         )
-        found.twin = twin
+        found.twin = reason == .twin ? other : nil
         _ = await shard.proposeCertainly([.stored([.break(found)])])
     }
 
     /// The command for a deferred payment whose turn has come; nil while it has to wait on.
     func turn(of payment: Payment) async -> PaymentCommand? {
         guard payment.isDeferred, let deferral = payment.deferral else { return nil }
-        if await shard.hasStandIn(for: payment) { return .cancel(reason: .duplicate) }
-        if shard.endsDeferral(from: deferral.stamp) { return .deferral(.end(.restored)) }
-        let requests = AdoptedRequests(shard: shard)
-        if !shard.onLoop({ $0.hasReplayed }) {
-            if await requests.mayHaveCharged(sale: payment) { return .deferral(.end(.restored)) }
-        } else if shard.wasRestored(after: requests.oldestRequest(behind: deferral, of: payment)) {
-            if await awaitsOperator(payment) { return nil }
+        switch await verdict(for: .deferral, deferral, of: payment) {
+        case .same, .claim: return .cancel(reason: .duplicate)
+        case .fail: return .deferral(.end(.restored))
+        case .wait, .hold: return nil
+        case .send, .watch: break
         }
         // A rule may have come into force while it waited.
         do throws(Refusal) {

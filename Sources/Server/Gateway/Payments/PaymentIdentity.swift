@@ -16,8 +16,6 @@ struct PaymentIdentity {
     /// The ids of one key and amount: each use after the key has expired takes the next, for one
     /// read more. Further payments get random ids.
     private static let useCountMax = 32
-    /// Less than a key's lifetime, so that a payment of this age has lost its key in a restore.
-    private static let keptMilliseconds: Int64 = 24 * 3_600_000
 
     /// Fails for the retry of a payment that a restore has adopted.
     func id(of new: NewPayment, _ claim: IdempotencyClaim, at now: Timestamp)
@@ -29,14 +27,7 @@ struct PaymentIdentity {
             for use in 0..<Self.useCountMax {
                 let id = Self.id(in: owner.merchant, of: seed + [UInt8(use)])
                 guard let earlier = await shard.replica.payment(id) else { return id }
-                // The lost hold of a device's sale has ended, and its refusal would be final.
-                if claim.isMinted, earlier.isAdopted, earlier.statusName == .canceled,
-                    earlier.amountCaptured == 0, await !shard.hasStandIn(for: earlier)
-                {
-                    continue
-                }
-                // A device never uses a number again.
-                if claim.isMinted || hasLostKey(earlier, at: now) {
+                if await repeats(earlier, isOfDevice: claim.isMinted, at: now) {
                     throw AdoptedPayment(id: id)
                 }
             }
@@ -69,10 +60,13 @@ struct PaymentIdentity {
         return PaymentID(stem: IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount))!)
     }
 
-    private func hasLostKey(_ payment: Payment, at now: Timestamp) -> Bool {
-        guard shard.onLoop({ $0.openedAt }) != nil else { return false }
-        return now < payment.created.advanced(byMilliseconds: Self.keptMilliseconds)
-            || shard.wasRestoredLately && payment.isAdopted
+    @inline(never)
+    private func repeats(_ earlier: Payment, isOfDevice: Bool, at now: Timestamp) async -> Bool {
+        let lost = LostCharges(shard)
+        var own = ChargeClues(id: earlier.id, time: now)
+        if isOfDevice { own.source = .device }
+        let charges = await lost.charges(under: earlier)
+        return lost.rule(for: .key, of: owner).verdict(on: own, among: charges) != .send
     }
 }
 
@@ -91,19 +85,24 @@ struct StandInParticipant: PaymentParticipant {
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
     ) async -> Objection? {
         guard case .confirm = order.command else { return nil }
-        let isTaken =
-            order.creation == nil
-            ? await shard.hasStandIn(for: payment)
-            : await shard.replica.payment(payment.id) != nil
-        return isTaken ? .failure(.adopted(order.creation?.id ?? payment.id.standIn)) : nil
+        let lost = LostCharges(shard)
+        var charges: [ChargeClues] = []
+        if order.creation == nil {
+            charges = await lost.charges(naming: payment)
+        } else if let earlier = await shard.replica.payment(payment.id) {
+            charges = await lost.charges(under: earlier)
+        }
+        let verdict = lost.rule(for: .request, of: payment.mode)
+            .verdict(on: ChargeClues(id: payment.id), among: charges)
+        guard case .same(let charge) = verdict else { return nil }
+        return charge.id.map { .failure(.adopted($0)) }
     }
 }
 
 extension ShardGateway {
     /// Whether a restore has adopted money of this payment as another payment. Loop only.
     nonisolated func hasStandIn(for payment: Payment) async -> Bool {
-        guard onLoop({ $0.openedAt }) != nil else { return false }
-        return await replica.payment(payment.id.standIn)?.standsIn(for: payment) ?? false
+        await LostCharges(self).standIn(of: payment) != nil
     }
 
     /// Whether a step fails a retry whose order is paid. Its shop would charge the payer again.

@@ -21,8 +21,8 @@ package protocol TreasuryRole: ShardService {
     func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async -> Bool
     /// Adopts the attempt of a notice if a restore has lost it; false when that was not committed.
     func adopt(lost notice: ProcessorNotice, from source: BookSource) async -> Bool
-    /// Whether a line that waits for its merchant may be the charge of this deferred payment.
-    func mayHaveLine(of payment: Payment) async -> Bool
+    /// The lines that wait for their merchants, and may have the amount of this deferred payment.
+    func lines(like payment: Payment) async -> [ChargeClues]
     /// Removes a file of an erased person. False while an open dispute has it, and nil when the
     /// term ends before.
     func erase(_ id: FileID) async -> Bool?

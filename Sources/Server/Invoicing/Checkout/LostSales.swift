@@ -11,25 +11,32 @@ import StateStore
 //   ----------------------------------------------------  ----------------------------
 //   is the payment of a session, with its amount          `SettleSession`
 //   is taken by an invoice                                nothing
-//   has the id or the amount of a session that is unpaid  the break `PAYMENT:unclaimed`
-//   is any other of a merchant with a recurring price     the same
+//   may be of another order, by `RepeatRule`              the break `PAYMENT:unclaimed`
 
 /// Finds the adopted charges whose payers may lack their orders. It stores only its results, so
 /// each term searches again. Loop only.
 struct LostSales {
     private let shard: ShardGateway
     /// The charges without an invoice, and the time since which one could have taken them.
-    private var unclaimed: [PaymentID: Timestamp] = [:]
+    private var unclaimed: [PaymentID: (pair: Pair, since: Timestamp)] = [:]
+
+    /// An adopted charge, and the order that is most like it.
+    private typealias Pair = (order: ChargeClues, charge: ChargeClues)
 
     /// The sessions that no charge has completed.
     private struct Unpaid {
-        var payments: Set<PaymentID> = []
+        /// Also by the ids of their stand-ins.
+        var payments: [PaymentID: ChargeClues] = [:]
         /// A host's record names no payment.
-        var amounts: Set<Money> = []
+        var amounts: [Money: ChargeClues] = [:]
+        /// A subscription's, which the archive may lack altogether.
+        var lost: ChargeClues?
         var areSettled = true
 
-        func mayOwn(_ payment: Payment) -> Bool {
-            payments.contains(payment.id) || amounts.contains(payment.terms.amount)
+        func pair(for payment: Payment) -> Pair? {
+            let named = payments[payment.id]
+            guard let order = named ?? amounts[payment.terms.amount] ?? lost else { return nil }
+            return (order, ChargeClues(charged: payment, madeFor: named?.id))
         }
     }
 
@@ -54,23 +61,19 @@ struct LostSales {
                 let first = from.milliseconds - Doubt.marginMilliseconds
                 let last = end.milliseconds + Doubt.marginMilliseconds
                 let life = CheckoutSession.lifetimeSeconds.upperBound * 1000
-                let unpaid = await settleSessions(of: owner, created: first - life...last)
+                var unpaid = await settleSessions(of: owner, created: first - life...last)
                 if !unpaid.areSettled { isDone = false }
-                let sellsSubscriptions = await hasRecurringPrice(owner)
-                guard sellsSubscriptions || !unpaid.payments.isEmpty else { continue }
+                if await hasRecurringPrice(owner) { unpaid.lost = ChargeClues(owner: owner) }
+                guard unpaid.lost != nil || !unpaid.payments.isEmpty else { continue }
                 let now = shard.clock.now(isLive: isLive)
-                let found =
-                    await all(.payment, of: owner, created: first...last) {
-                        guard case .payment(let row) = $0, row.payment.isUnclaimed,
-                            sellsSubscriptions || unpaid.mayOwn(row.payment)
-                        else {
-                            return nil
-                        }
-                        return row.payment.id
-                    } as [PaymentID]
-                for id in found where unclaimed[id] == nil {
+                let found: [Pair] = await all(.payment, of: owner, created: first...last) {
+                    guard case .payment(let row) = $0, row.payment.isUnclaimed else { return nil }
+                    return unpaid.pair(for: row.payment)
+                }
+                for pair in found {
+                    guard let id = pair.charge.id, unclaimed[id] == nil else { continue }
                     if await shard.replica.clearingBreak(id.unclaimedBreak) == nil {
-                        unclaimed[id] = now
+                        unclaimed[id] = (pair, now)
                     }
                 }
             }
@@ -81,7 +84,7 @@ struct LostSales {
     /// Opens the breaks of the charges that every invoice has had its turn to take.
     mutating func report() async {
         var breaks: [PaymentID: ClearingBreak] = [:]
-        for (id, since) in unclaimed.sorted(by: { $0.key.stem < $1.key.stem }) {
+        for (id, (pair, since)) in unclaimed.sorted(by: { $0.key.stem < $1.key.stem }) {
             guard breaks.count < pageSize else { break }
             guard let payment = await shard.replica.payment(id), payment.isUnclaimed,
                 await !InvoicePayment(shard).isTaken(payment),
@@ -92,8 +95,12 @@ struct LostSales {
             }
             let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
             let now = shard.clock.now(isLive: payment.isLive)
-            if shard.window.mayLackAttempts(of: owner) {
-                unclaimed[id] = now
+            let verdict = LostCharges(shard).rule(for: .session, of: owner, age: .old)
+                .verdict(on: pair.order, among: [pair.charge])
+            if verdict == .send {
+                unclaimed[id] = nil
+            } else if verdict == .wait {
+                unclaimed[id]?.since = now
             } else if now >= since.advanced(byMilliseconds: RestoreGuard.claimMilliseconds) {
                 breaks[id] = ClearingBreak(
                     id: id.unclaimedBreak, kind: .unproven,
@@ -127,8 +134,9 @@ struct LostSales {
             guard let session = await shard.replica.session(id), session.isUnpaid,
                 let amount = session.terms.payment?.amount
             else { continue }
-            unpaid.payments.formUnion([payment, payment.standIn])
-            unpaid.amounts.insert(amount)
+            let order = ChargeClues(id: payment, owner: owner, amount: amount)
+            for id in [payment, payment.standIn] { unpaid.payments[id] = order }
+            unpaid.amounts[amount] = order
         }
         return unpaid
     }
@@ -174,7 +182,7 @@ extension CheckoutSession {
 }
 
 extension Payment {
-    fileprivate var isUnclaimed: Bool {
+    var isUnclaimed: Bool {
         hasPayersMoney && terms.details.invoice == nil && terms.details.session == nil
             && isAdopted
     }

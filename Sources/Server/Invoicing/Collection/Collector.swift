@@ -10,6 +10,7 @@ import Primitives
 //
 //   attempt ─▶ payment is busy, or over ─────────────▶ the invoice follows it
 //           ─▶ a restore's original may have paid ───▶ adopt, wait or hold
+//           ─▶ a restore may have lost a cancel ─────▶ wait or hold
 //           ─▶ confirm ─┬─ committed ────────────────▶ `InvoiceParticipant` has the rest
 //                       ├─ no link, vault or room ───▶ nothing: it stays due, and does not count
 //                       └─ refused ──────────────────▶ as the table of refusals says
@@ -101,6 +102,13 @@ struct Collector: Sendable {
         case .hold: return await errand.commit(.hold(invoice.id))
         case .adopt(let charge): return await errand.adopt(charge)
         case .claim(let charge): return await errand.adopt(charge, claimingFor: plan.method)
+        }
+        if plan.isAutomatic {
+            switch await RenewalWaitService.effect(on: invoice, in: shard) {
+            case .send: break
+            case .wait: return
+            case .hold: return await errand.commit(.holdCanceled(invoice.id))
+            }
         }
         guard payment.takesAttempt else {
             // Until the window closes, the records may still show the hold's capture.
@@ -217,7 +225,7 @@ private struct Errand {
             else { return nil }
             let link = InvoicePayment(shard).linking(newest, to: invoice)
             guard let card else { return link }
-            let charges = AdoptedCharges(shard)
+            let charges = LostCharges(shard)
             guard await !charges.isClaimed(charge.id) else { return nil }
             let found = charge.claimBreak(
                 by: invoice.id, at: shard.clock.now(isLive: charge.isLive))

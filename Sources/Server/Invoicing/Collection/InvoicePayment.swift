@@ -147,7 +147,7 @@ struct InvoicePayment {
         }
         // A payment whose money a restore has adopted elsewhere ends as a duplicate.
         if payment.statusName == .canceled, invoice.takesMoney,
-            let other = await standIn(of: payment)
+            let other = await LostCharges(shard).standIn(of: payment)
         {
             if other.amountReceived > 0 {
                 return .adopt(invoice.id, other.id, amount: other.amountReceived)
@@ -159,14 +159,6 @@ struct InvoicePayment {
         }
         progress.isDirected = isDirected
         return .payment(invoice.id, progress)
-    }
-
-    /// The payment that has an attempt of this one, which a restore has lost.
-    func standIn(of payment: Payment) async -> Payment? {
-        guard await shard.openedAt != nil,
-            let other = await shard.replica.payment(payment.id.standIn)
-        else { return nil }
-        return other.standsIn(for: payment) ? other : nil
     }
 }
 

@@ -7,20 +7,8 @@ import Primitives
 import Topology
 import Treasury
 
-// A restore loses the original's last entries, in which its timer, the merchant or the payer may
-// have paid an invoice: with any card, and after any change of its amount.
-//
-//   the counterparts' records have                            the invoice
-//   --------------------------------------------------------  ---------------------------------
-//   a charge that names its payment                           follows that payment, or its stand-in
-//   a host's sale with its amount and its card's digits       claims it
-//   not all come yet, or a charge without a merchant          waits
-//   a host's sale of its merchant that no invoice claims      is held
-//   none of these                                             is charged
-//
-// An attempt that the merchant requests after the opening neither waits nor is held.
-
-/// Keeps a restored shard from charging an invoice that its original may have collected.
+/// Keeps a restored shard from charging an invoice that its original may have collected: asks
+/// `RepeatRule`, and times its waits.
 actor RestoreGuard: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -32,14 +20,11 @@ actor RestoreGuard: LoopActor {
     }
 
     private let shard: ShardGateway
-    private var charges: AdoptedCharges { AdoptedCharges(shard) }
-    /// Each owner's oldest unclaimed charge, and the time since which it is that.
-    private var unclaimed: [MerchantMode: (charge: PaymentID, since: Timestamp)] = [:]
+    /// The adopted charges that have stopped an invoice, and the time at which they first did.
+    private var unclaimed: [PaymentID: Timestamp] = [:]
     /// By `isLive`.
     private var lineChecks: [Bool: (hasAny: Bool, at: MonotonicInstant)] = [:]
 
-    /// The charges that one verdict reads of a list. An invoice with more is held.
-    private static let chargeCountMax = 1000
     /// Twice the scheduler's longest backoff: every waiting invoice has had its turn to claim.
     static let claimMilliseconds: Int64 = 600_000
     /// Twice the time of the slowest records. An invoice is held then, so that its merchant knows.
@@ -53,74 +38,53 @@ actor RestoreGuard: LoopActor {
         -> Verdict
     {
         guard let doubt = shard.window.newest(isLive: payment.isLive) else { return .clear }
-        if let other = await InvoicePayment(shard).standIn(of: payment) {
-            return other.amountReceived > 0 ? .adopt(other) : .hold
-        }
-        // A shop may repeat a lost request for as long as its key would have lasted.
-        let keysEnd = doubt.end.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
-        let isOld = invoice.precedes(doubt)
-        let mayBeRepeated = invoice.reason != .cycle && invoice.created < keysEnd
-        guard invoice.testClock == nil, isOld || mayBeRepeated else { return .clear }
-        let alike = await verdictByLikeness(on: invoice, payment.terms.amount, method, doubt)
-        if case .claim = alike { return alike }
-        guard isOld, !invoice.isRequested(after: doubt) else { return .clear }
-        if case .hold = alike { return .hold }
+        let verdict = await ruling(on: invoice, payment, method, doubt)
         let now = shard.clock.now(isLive: payment.isLive)
-        var isOpen = shard.window.mayLackAttempts(of: invoice.owner)
-        if !isOpen { isOpen = await hasLinesWithoutMerchant(doubt) }
-        if isOpen {
+        switch verdict {
+        // A split may have taken the rows away.
+        case .send, .watch: return shard.hasEnded ? .wait : .clear
+        case .wait:
             return now < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds) ? .wait : .hold
+        case .hold(.unclaimed, let charge):
+            guard let id = charge.id else { return .hold }
+            let since = unclaimed[id] ?? now
+            unclaimed[id] = since
+            return now < since.advanced(byMilliseconds: Self.claimMilliseconds) ? .wait : .hold
+        case .hold, .fail: return .hold
+        case .same(let charge), .claim(let charge):
+            guard let id = charge.id, let found = await shard.replica.payment(id),
+                found.amountReceived > 0
+            else { return .wait }
+            return verdict == .same(charge) ? .adopt(found) : .claim(found)
         }
-        guard let charge = await firstUnclaimed(for: invoice, doubt) else {
-            // A split may have taken the rows away.
-            return shard.hasEnded ? .wait : .clear
-        }
-        if unclaimed[invoice.owner]?.charge != charge { unclaimed[invoice.owner] = (charge, now) }
-        let since = unclaimed[invoice.owner]?.since ?? now
-        return now < since.advanced(byMilliseconds: Self.claimMilliseconds) ? .wait : .hold
     }
 
-    private func verdictByLikeness(
-        on invoice: Invoice, _ amount: Money, _ method: PaymentMethod?, _ doubt: Doubt
-    ) async -> Verdict {
-        // Adoption fills unknown digits with zeros.
-        guard let method, let digits = method.instrument.card?.lastFour, digits != "0000" else {
-            return .clear
-        }
-        var (last, verdict) = (PaymentID?.none, Verdict.clear)
-        for _ in 0..<Self.chargeCountMax {
-            last = await charges.charge(
-                after: last, in: .alike(amount, lastFour: digits, invoice.owner))
-            guard let id = last else { return verdict }
-            guard let charge = await shard.replica.payment(id), invoice.mayHave(charge, doubt)
-            else { continue }
-            guard await charges.isClaimed(id) else { return .claim(charge) }
-            // Another card with these digits may have claimed this card's charge.
-            if await !charges.isClaimed(id, for: method.id) { verdict = .hold }
-        }
-        return .hold
-    }
-
-    /// Also drops the claimed charges from the list's beginning, which spares the next invoice.
-    private func firstUnclaimed(for invoice: Invoice, _ doubt: Doubt) async -> PaymentID? {
-        let list = AdoptedCharges.List.all(invoice.owner)
-        var (last, found) = (PaymentID?.none, PaymentID?.none)
-        var (claimed, skippedCount) = ((last: PaymentID?.none, count: 0), 0)
-        while found == nil, let id = await charges.charge(after: last, in: list) {
-            last = id
-            if await !charges.isClaimed(id), let charge = await shard.replica.payment(id) {
-                skippedCount += 1
-                if invoice.mayHave(charge, doubt) || skippedCount > Self.chargeCountMax {
-                    found = id
-                }
-            } else if skippedCount == 0 {
-                claimed = (id, claimed.count + 1)
+    /// Reads the strongest evidence first, and stops at the first that decides.
+    private func ruling(
+        on invoice: Invoice, _ payment: Payment, _ method: PaymentMethod?, _ doubt: Doubt
+    ) async -> RepeatVerdict {
+        let lost = LostCharges(shard)
+        // Taken before the reads, as records close their window after their last adoption.
+        let rule = lost.rule(for: .invoice, of: invoice.owner, age: invoice.age(at: doubt))
+        let own = ChargeClues(
+            id: payment.id, owner: invoice.owner, amount: payment.terms.amount,
+            digits: LastFour(method?.instrument.card?.lastFour),
+            time: min(invoice.earliestCharge, doubt.from))
+        var charges = await lost.charges(naming: payment)
+        if charges.isEmpty, rule.age != .new, let method {
+            charges = await lost.sales(like: payment, paying: method) {
+                rule.verdict(on: own, among: [$0]) == .claim($0)
             }
         }
-        if claimed.count > 1, let id = claimed.last {
-            _ = await shard.propose([charges.beginning(list, at: id)])
+        let verdict = rule.verdict(on: own, among: charges)
+        guard verdict == .send, rule.age == .old else { return verdict }
+        if await hasLinesWithoutMerchant(doubt) {
+            return rule.verdict(on: own, among: [ChargeClues()])
         }
-        return found
+        let other = await lost.firstUnclaimedSale(of: invoice.owner) {
+            rule.verdict(on: own, among: [$0]) != .send
+        }
+        return other.map { rule.verdict(on: own, among: [$0]) } ?? verdict
     }
 
     /// Whether a counterpart has a charge that waits for an operator to name its merchant. Its
@@ -132,7 +96,14 @@ actor RestoreGuard: LoopActor {
         var (breaks, group) = (await shard.replica.openBreaks(), shard.group)
         let directory = shard.place.directory
         while let parent = directory.slots.parent(of: group) {
+            // A child may close its window before its parent has read the same file.
             guard let slots = directory.slots.range(of: parent),
+                case .doubts(let doubts)? = await directory.shard(parent)?.ask(
+                    ClearingAsk.within(slots, .window(.doubts(source: nil))),
+                    deadline: loop.now + .seconds(10)),
+                !doubts.contains(where: {
+                    $0.mayLackAttempts(isLive: doubt.isLive) && $0.merchant == nil
+                }),
                 case .breaks(let more)? = await directory.shard(parent)?.ask(
                     ClearingAsk.within(slots, .breaks(areOpen: true)),
                     deadline: loop.now + .seconds(10)),
@@ -155,7 +126,9 @@ actor RestoreGuard: LoopActor {
 
 extension Invoice {
     /// The time from which any cluster may have collected it. A copy drafts a renewal late.
-    private var earliestCharge: Timestamp { reason == .cycle ? min(created, period.end) : created }
+    fileprivate var earliestCharge: Timestamp {
+        reason == .cycle ? min(created, period.end) : created
+    }
 
     /// Whether the original may have had it.
     func precedes(_ doubt: Doubt) -> Bool {
@@ -163,17 +136,17 @@ extension Invoice {
     }
 
     /// The original has made the attempts that were requested before the restored moment.
-    fileprivate func isRequested(after doubt: Doubt) -> Bool {
+    private func isRequested(after doubt: Doubt) -> Bool {
         guard case .requested(let attempt) = collection, !attempt.isAutomatic, let due
         else { return false }
         return due >= doubt.end
     }
 
-    /// False for a charge without money, and for one that an earlier restore has adopted before
-    /// this invoice. A day covers a host's time zone.
-    fileprivate func mayHave(_ charge: Payment, _ doubt: Doubt) -> Bool {
-        let start = min(earliestCharge, doubt.from)
-        return charge.amountReceived > 0
-            && charge.created >= start.advanced(byMilliseconds: -CivilDay.milliseconds)
+    /// An attempt that the merchant requests after the opening counts as a shop's retry.
+    fileprivate func age(at doubt: Doubt) -> RepeatRule.Age {
+        guard testClock == nil else { return .new }
+        if precedes(doubt) { return isRequested(after: doubt) ? .recent : .old }
+        let keysEnd = doubt.end.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+        return reason != .cycle && created < keysEnd ? .recent : .new
     }
 }

@@ -58,7 +58,7 @@ extension Adopter {
             }
             await RecordedApproval(events, of: old)?.commitAhead(in: shard)
         }
-        let listed = await AdoptedCharges(shard).listing(facts)
+        let listed = await AdoptionClerk(shard).listing(facts)
         try await shard.commit(facts + listed)
         for case .payment(let scope, let base, _) in facts where base > 0 {
             guard let payment = await replica.payment(scope.payment) else { continue }

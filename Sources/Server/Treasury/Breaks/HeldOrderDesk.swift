@@ -27,12 +27,14 @@ struct HeldOrderDesk {
             return .knownToBank
         }
         if case .deferral(let id) = order, let payment = await replica.payment(id) {
-            let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
+            let clues = ChargeClues(deferred: payment)
             var lines: [ClearingBreak] = []
             for answer in await namelessCharges(like: payment) {
                 guard let answer else { return nil }
                 guard case .breaks(let own) = answer else { return .mayBeCharged }
-                lines += own.filter { $0.line?.mayBeOfCard(endingIn: digits) == true }
+                lines += own.filter { other in
+                    other.line.map { clues.likeness(to: ChargeClues($0)) } == .nameless
+                }
             }
             if lines.contains(where: { $0.resolution == nil }) { return .mayBeCharged }
             if let named = found.naming(endedLines: lines.map(\.id)) {
@@ -45,22 +47,21 @@ struct HeldOrderDesk {
         return .ordered
     }
 
-    /// Also true while a shard does not tell. The line of a hold may have any amount.
-    func mayHaveLine(of payment: Payment) async -> Bool {
-        let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
-        let charge = NamelessCharge(in: payment.terms.amount.currency, ofCardEndingIn: digits)
-        func mayHave(_ answer: ClearingAnswer?, countMax: Int = .max) -> Bool {
-            guard case .breaks(let all)? = answer else { return true }
-            return charge.mayBe(among: all, isCut: all.count >= countMax) { link in
+    /// A silent shard counts as a line without clues. The line of a hold may have any amount.
+    func lines(like payment: Payment) async -> [ChargeClues] {
+        func clues(in answer: ClearingAnswer?, countMax: Int = .max) -> [ChargeClues] {
+            guard case .breaks(let all)? = answer else { return [ChargeClues()] }
+            return ChargeClues.nameless(among: all, isCut: all.count >= countMax) { link in
                 shard.routing.links?.options(of: link)?.isLive != !payment.isLive
             }
         }
-        if await namelessCharges(like: payment).contains(where: { mayHave($0) }) { return true }
-        guard payment.terms.capture == .manual else { return false }
-        if await mayHave(.breaks(replica.openBreaks())) { return true }
-        return await askAncestors(.breaks(areOpen: true)).contains {
-            mayHave($0, countMax: ClearingBreak.listedCountMax)
+        var found = await namelessCharges(like: payment).flatMap { clues(in: $0) }
+        guard payment.terms.capture == .manual else { return found }
+        found += await clues(in: .breaks(replica.openBreaks()))
+        for answer in await askAncestors(.breaks(areOpen: true)) {
+            found += clues(in: answer, countMax: ClearingBreak.listedCountMax)
         }
+        return found
     }
 
     private func namelessCharges(like payment: Payment) async -> [ClearingAnswer?] {

@@ -157,7 +157,8 @@ struct DoubleDesk {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
             let twin = await replica.payment(other), lost.mayKeepPayersMoney,
             twin.mayKeepPayersMoney,
-            lost.merchant == twin.merchant, let first = lost.attempts.last,
+            let sign = sign(that: twin, repeats: lost, isExact: isExact),
+            let first = lost.attempts.last,
             let second = twin.attempts.last,
             isExact || second.created >= first.created
                 || second.trace.sequence > first.trace.sequence
@@ -171,8 +172,6 @@ struct DoubleDesk {
             else { return nil }
             name = "\(gone):double"
         }
-        let hasDigits = first.method.instrument.lastFour != "0000"
-        let sign = isExact ? "request" : hasDigits ? "amount and card digits" : "amount"
         var found = ClearingBreak(
             id: name, kind: .double, source: first.trace.link, subject: "\(id)",
             detail: "it was charged before the restore, and \(other) after it, "
@@ -180,6 +179,21 @@ struct DoubleDesk {
             since: shard.clock.now(isLive: lost.isLive))
         found.twin = other
         return found.with(.noted(lost.terms.amount), in: shard.host.clusterVersion)
+    }
+
+    private func isTwin(_ own: ChargeClues, of lost: ChargeClues) -> Bool {
+        RepeatRule(for: .paid, age: .recent, awaitsRecords: false).verdict(on: own, among: [lost])
+            == .hold(.twin, lost)
+    }
+
+    /// The clues that two twins share, for their break; nil if they are no twins.
+    private func sign(that twin: Payment, repeats adopted: Payment, isExact: Bool) -> String? {
+        let lost = ChargeClues(charged: adopted, madeFor: isExact ? twin.id : nil)
+        var own = ChargeClues(charged: twin)
+        // Their rows have the same amount, which may be that of a first capture.
+        own.amount = lost.amount
+        guard isTwin(own, of: lost) else { return nil }
+        return isExact ? "request" : lost.digits == nil ? "amount" : "amount and card digits"
     }
 
     /// Renewals have the amount and the card of earlier ones. One cannot repeat a lost charge if
@@ -243,7 +257,7 @@ struct DoubleDesk {
             let likeness = WatchedCharge.likeness(of: money, isLive: link.isLive)
             guard found.twin == nil, !line.isRefund,
                 let twin = await rows(of: WatchedCharge.list(of: .later, likeness))
-                    .first(where: { line.mayBeOfCard(endingIn: $0.rank % 10_000) })
+                    .first(where: { isTwin($0.clues, of: ChargeClues(line)) })
             else { return }
             next.twin = twin.payment
             next.markDouble("\(twin.payment) has the same amount, and was made after the restore")

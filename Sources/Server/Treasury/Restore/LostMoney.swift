@@ -400,7 +400,7 @@ struct LostMoney {
         async throws(LineFault)
     {
         var facts = clerk.facts(of: lost)
-        facts += await AdoptedCharges(shard).listing(facts)
+        facts += await clerk.listing(facts)
         if lost.creation == nil, let actor {
             // The clerk's facts have the fee that goes back already.
             facts += await Bookkeeper(treasury: treasury).consequences(of: [(actor, lost.clearing)])

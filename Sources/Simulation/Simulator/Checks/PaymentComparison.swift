@@ -101,7 +101,7 @@ struct PaymentComparison {
     /// Whether a copy has adopted money that went back whole. Like a surplus, it has no fee.
     var isReturnedCredit: Bool {
         guard isRestored, let attempt = payment.attempts.last, attempt.arrangement != nil,
-            attempt.isRegional || attempt.method.instrument.lastFour == "0000"
+            attempt.isRegional || attempt.method.instrument.lastFour == LastFour.blank
         else { return false }
         return payment.refunds.map(\.amount) == [payment.amountReceived]
             && payment.refunds[0].reason != .duplicate
