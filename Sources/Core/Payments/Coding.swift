@@ -40,7 +40,8 @@ extension ByteReader {
     }
 
     @inlinable
-    package mutating func readShopPrefix<Value: BinaryField>(_ type: Value.Type) throws(DecodingError)
+    package mutating func readShopPrefix<Value: BinaryField>(_ type: Value.Type)
+        throws(DecodingError)
         -> Value?
     {
         try readTag(shopTag) ? try field(type) : nil

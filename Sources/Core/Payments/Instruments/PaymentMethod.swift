@@ -210,7 +210,8 @@ public struct PaymentMethod: Hashable, Sendable {
     /// Whether it is a SEPA method that was copied from a processor, and waits for its IBAN. Only
     /// the shard can tell, as answers have no sealed numbers.
     public var lacksAccountNumber: Bool {
-        instrument.kind == .sepaDebit && sealedCard.isEmpty && id.stem.text.hasSuffix(IdentifierStem.aliasMark)
+        instrument.kind == .sepaDebit && sealedCard.isEmpty
+            && id.stem.text.hasSuffix(IdentifierStem.aliasMark)
             && self != erased
     }
 

@@ -1,5 +1,5 @@
-// The numbers of all rows of a merchant shard. They are stored and sent, so they never change. Their
-// tags and policies are in `Records/Kinds/KindTable.swift`.
+// The numbers of all rows of a merchant shard. They are stored and sent, so they never change.
+// Their tags and policies are in `Records/Kinds/KindTable.swift`.
 
 /// A kind of record. Its raw value is the number of its rows.
 public enum RecordKind: UInt8, CaseIterable, Sendable {
@@ -57,7 +57,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .customer: 1
         case .endpoint: 2
         case .setupIntent: 8
-        case .privacyJob, .device, .deviceSale: rawValue
+        case .privacyJob, .device, .deviceSale, .restoreNotice: rawValue
         default: nil
         }
     }

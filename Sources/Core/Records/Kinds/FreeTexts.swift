@@ -27,7 +27,7 @@ public struct FreeTexts: Sendable, ExpressibleByDictionaryLiteral {
         return all
     }
 
-    /// Embedded Swift cannot convert an array's elements to optionals by itself.
+    /// The same without a conversion of the array.
     public func with(_ name: String, _ texts: [String], identifies: Bool = false) -> FreeTexts {
         var all = self
         for text in texts { all.add(name, text, identifies: identifies) }

@@ -78,7 +78,7 @@ extension RecordKind {
             RecordSchema(.init(record: rawValue), needs: .cardReferences)
         case .restoreNotice:
             RecordSchema(
-                .init(record: rawValue, query: rawValue, list: rawValue, missing: rawValue),
+                .init(record: rawValue, query: rawValue, list: rawValue),
                 needs: .restoreNotices, created: .restoreNoticeCreated)
         case .cardStanding: RecordSchema(.init(record: rawValue), needs: .cardStops)
         case .credentialBook: RecordSchema(.init(record: 65), needs: .processors)

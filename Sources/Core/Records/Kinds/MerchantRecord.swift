@@ -1,8 +1,8 @@
 public import Payments
 public import Primitives
 
-// The sums over all features: any record, and any edit of one. They are enums, as Embedded Swift
-// has no existentials; each case leads straight to its feature's type.
+// The sums over all features: any record, and any edit of one. They are enums, so that a switch
+// shows what a new kind lacks; each case leads straight to its feature's type.
 
 /// Any `StoredRecord`.
 public enum MerchantRecord: Hashable, Sendable {

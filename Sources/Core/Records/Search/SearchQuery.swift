@@ -51,7 +51,6 @@ public struct SearchQuery: Hashable, Sendable {
                 switch comparison {
                 case .equal, .same:
                     found == value || (field.hasWords && SearchQuery.hasWords(of: value, found))
-                // Embedded Swift has no search for substrings.
                 case .contains:
                     found.utf8.indices.contains { found.utf8[$0...].starts(with: value.utf8) }
                 case .above, .atLeast, .below, .atMost:
