@@ -65,6 +65,21 @@ struct TidyTests {
         "Invoicing", "Recovery",
     ]
 
+    @Test("no guard of a restore reads metadata, or the zeros of unknown digits")
+    func lostCharges() {
+        let product = files.filter {
+            $0.path.hasPrefix("Sources/Core") || $0.path.hasPrefix("Sources/Server")
+        }
+        func users(of text: String) -> [Substring] {
+            product.filter { $0.has(".swift") && $0.text.mentions(text) }
+                .compactMap { $0.path.dropLast(6).split(separator: "/").last }.sorted()
+        }
+        // Two write the mark, and a payout from before version 26 has nothing else.
+        #expect(users(of: "adoptedKey") == ["AdoptionClerk", "PaymentAdoption", "Payout"])
+        #expect(users(of: "\"0000\"") == ["ChargeClues", "RecordingMask"])
+        #expect(users(of: "LastFour.blank") == ["LostCharges", "PaymentAdoption", "WatchedCharge"])
+    }
+
     @Test("the gateway imports no service")
     func gateway() {
         let own = files.filter { $0.room == "Gateway" && $0.has(".swift") }

@@ -9,7 +9,7 @@ from support.processor_books import cluster_at
 from support.processor_methods import terms
 from support.processors import Processor, running_processor
 from support.restores import lost_after, opened
-from support.site import Site
+from support.site import Site, must
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
@@ -52,3 +52,11 @@ def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path)
         eventually(lambda: copy.payments()[6000].status == "succeeded")
         paid = copy.payments()[6000]
         assert (paid.id, paid.amount_received) == (waiting.id, 6000)
+
+        # Once the charge is a day old, only its adoption shows that its key is lost.
+        cleared = copy.v1.payment_intents.update(lost[0], {"metadata": ""})
+        assert "sunny_adopted" not in cleared.metadata
+        must("clock", "advance", "2d", "--wait", 0, *copy.asked)
+        with pytest.raises(stripe.StripeError, match=lost[0]):
+            copy.pay(7000, key="sale")
+        assert story(processor, 7000).count("capture") == 2  # The second is the other sale.
