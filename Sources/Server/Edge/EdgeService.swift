@@ -2,6 +2,7 @@ import EdgeWire
 package import Environment
 package import MerchantAPI
 import MerchantConsole
+import PayerPages
 import Primitives
 import Synchronization
 package import Telemetry
@@ -46,7 +47,8 @@ package actor EdgeService: LoopActor {
         loop = environment.loop
         door = EdgeDoor(
             loop: environment.loop, name: environment.channels.identity.name,
-            trustedProxies: trustedProxies, random: environment.random, metrics: metrics)
+            trustedProxies: trustedProxies, random: environment.random, metrics: metrics,
+            pages: PayerRoutes.all())
         pool = MemberPool(
             seeds: seeds, hello: .hello(instance: instance, release: release), door: door,
             in: environment)

@@ -44,6 +44,7 @@ extension APIRoute {
         AccountRoutes.all,
         MethodConfigurationRoutes.all,
         OfflineRoutes.all,
+        RestoreNoticeRoutes.all,
         MoveRoutes.all,
     ].flatMap { $0 }
 }
@@ -70,6 +71,7 @@ extension MerchantRecord {
         case .portalConfiguration(let configuration): configuration
         case .portalSession(let session): session
         case .device(let device): device
+        case .restoreNotice(let notice): notice
         case .deviceSale(let sale): sale
         case .money(.sanctions), .money(.adjustment), .offlineSettings, .storedCard, .cardRelease:
             nil
@@ -98,7 +100,7 @@ extension MerchantRecord {
 }
 
 extension RecordKind {
-    /// Nil for a kind that is not found by `MerchantQuery.record`.
+    /// Nil for a kind that is not found by `ShardQuery.record`.
     var resource: RecordResource? {
         switch self {
         case .customer: CustomerRoutes.resource
@@ -113,6 +115,7 @@ extension RecordKind {
         case .portalConfiguration: PortalRoutes.configurations
         case .portalSession: PortalRoutes.sessions
         case .device: DeviceRoutes.devices
+        case .restoreNotice: RestoreNoticeRoutes.resource
         case .deviceSale: DeviceRoutes.sales
         case .subscription: SubscriptionRoutes.resource
 

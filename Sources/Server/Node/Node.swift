@@ -8,6 +8,7 @@ import Journal
 import Keyring
 package import Links
 public import MerchantAPI
+import PayerPages
 public import Payments
 package import Primitives
 package import Recovery
@@ -173,7 +174,7 @@ public actor Node: LoopActor {
             guide: guide, oauth: OAuthParts(environment, cluster, guide),
             webhooks: environment.webhooks, random: random, limits: configuration.apiWithLinks,
             metrics: metrics, tracer: environment.tracer, activity: activity, notices: notices,
-            firewall: door)
+            firewall: door, pages: PayerRoutes.all())
         edges = EdgeDesk(
             service, cards, hosts, firewall, reputation.local, connections: environment.connections)
         cardFiles = CardFileDesk(

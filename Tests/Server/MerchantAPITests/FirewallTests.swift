@@ -1,6 +1,7 @@
 import Environment
 import Firewall
 import MerchantAPI
+import PayerPages
 import Payments
 import Primitives
 import Requests
@@ -46,7 +47,8 @@ private struct Door {
         }
         service = MerchantService(
             loop: loop, gateway: TestWorld().gateway, tokenizer: TestTokenizer(),
-            directory: MerchantDirectory(keys), random: TestRandom(), firewall: door)
+            directory: MerchantDirectory(keys), random: TestRandom(), firewall: door,
+            pages: PayerRoutes.all())
         var policy = FirewallPolicy()
         for (text, owner) in rules {
             try RequestRules.check(text, of: owner, in: policy, hasAtlas: true)

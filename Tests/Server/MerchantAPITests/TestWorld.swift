@@ -1,5 +1,6 @@
 import Environment
 import MerchantAPI
+import PayerPages
 import Payments
 import Primitives
 import Requests
@@ -212,7 +213,7 @@ struct TestWorld {
             })
         service = MerchantService(
             loop: loop, gateway: gateway, tokenizer: tokenizer, directory: directory,
-            random: TestRandom(), limits: limits, checks: checks)
+            random: TestRandom(), limits: limits, checks: checks, pages: PayerRoutes.all())
     }
 
     func send(

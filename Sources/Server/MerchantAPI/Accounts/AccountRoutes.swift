@@ -103,13 +103,11 @@ extension MerchantReader {
             plan = found
         }
         var shown = ShownAccount(id: caller.merchant, name: caller.name, plan: plan)
-        if clusterVersion.supports(.accounts),
-            case .object(.account(let account)?) = try await ask(.account)
-        {
+        if clusterVersion.supports(.accounts), let account = try await ask(.account) {
             shown = ShownAccount(account, plan: plan)
         }
         if clusterVersion.supports(.sanctions) {
-            shown.arePayoutsHeld = try await record(.planUnlessHeld) == nil
+            shown.arePayoutsHeld = try await ask(.arePayoutsHeld)
         }
         shown.logo = try await logo()?.id
         return shown

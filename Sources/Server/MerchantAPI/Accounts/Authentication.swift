@@ -171,3 +171,10 @@ extension APIError {
         APIError(status: 401, kind: .invalidRequest, message: message)
     }
 }
+
+extension String {
+    package func isEqualInConstantTime(to other: String) -> Bool {
+        guard utf8.count == other.utf8.count else { return false }
+        return zip(utf8, other.utf8).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0
+    }
+}

@@ -53,11 +53,11 @@ extension MerchantService {
         guard let merchant = key.merchant else { throw reject(.unknownKey(key.shown), request) }
         // This node may be the last to hear that there are accounts.
         guard gateway.clusterVersion.supports(.accounts) else { throw .beingUpdated }
-        let reply = await gateway.answer(
+        let reply = await gateway.ask(
             .key(key.digest), by: MerchantAsker(merchant: merchant, isLive: false),
             deadline: request.receivedAt + limits.deadline)
         switch reply {
-        case .key(let found?):
+        case .success(let found?):
             var caller = Caller(
                 merchant: merchant, isLive: found.isLive,
                 jurisdiction: guide?.jurisdiction(of: merchant) ?? "", name: found.merchantName,
@@ -66,10 +66,9 @@ extension MerchantService {
             if case .only = found.access, !found.guardsSecrets { caller.kind = .olderKey }
             knownKeys.add(caller, at: loop.now)
             return caller
-        case .key(nil): throw reject(.unknownKey(key.shown), request)
+        case .success(nil): throw reject(.unknownKey(key.shown), request)
         case .failure(.keyEnded): throw reject(.endedKey(key.shown), request)
         case .failure(let failure): throw APIError(failure, key: nil)
-        default: throw .unavailable
         }
     }
 

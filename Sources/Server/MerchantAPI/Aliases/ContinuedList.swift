@@ -102,10 +102,11 @@ struct ContinuedList {
                 match, try Self.paged(parameters, limit: limit, place))
             request.version = exchange.request.header("stripe-version")
             let body: [UInt8]
-            switch try await reader.ask(.move(.pass(request))) {
-            case .move(.answered(200, let answered)): body = answered
-            case .move(.answered(401, _)): throw .refusedByStripe
-            case .move(.answered(let status, let answered)) where (400...404).contains(status):
+            switch try await reader.ask(.pass(request)) {
+            case .success((200, let answered)): body = answered
+            case .success((401, _)): throw .refusedByStripe
+            case .success(let (status, answered)):
+                guard (400...404).contains(status) else { throw .unavailable }
                 let error = JSONValue(parsing: answered)?["error"] ?? .null
                 guard error["code"] == "resource_missing" else { throw .listRefused(status) }
                 guard cursor == nil else { throw .noSuchCursor("object", isBefore: isBackward) }
@@ -113,10 +114,9 @@ struct ContinuedList {
                 guard place.isEmpty else { throw .unavailable }
                 return []
             // The merchant has left Stripe: the link or its credential is gone.
-            case .move(.refused):
+            case .failure:
                 guard cursor == nil else { throw .noSuchCursor("object", isBefore: isBackward) }
                 return found
-            default: throw .unavailable
             }
             guard let page = JSONValue(parsing: body), page["object"] == "list" else {
                 throw .unavailable

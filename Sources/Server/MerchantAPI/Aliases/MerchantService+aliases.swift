@@ -115,7 +115,7 @@ extension MerchantService {
         {
             // A retry may name a card that was detached meanwhile.
             guard let id = PaymentMethodID(entry.value),
-                case .paymentMethod(let method?) = try await reader.ask(.paymentMethod(id)),
+                let method = try await reader.ask(.paymentMethod(id)),
                 let kept = method.reference, kept.payee == .merchant,
                 method.owner == .detached
                     || method.customer?.stem == owner.stem(ofImported: kept.name.customer)
@@ -154,13 +154,12 @@ extension MerchantService {
             let letters = tokenizer.sha256(of: message.bytes).map { Base62.alphabet[Int($0) % 62] }
             passed.key = "sunny_" + String(decoding: letters, as: UTF8.self)
         }
-        switch try await reader.ask(.move(.pass(passed))) {
-        case .move(.answered(401, _)): throw .refusedByStripe
-        case .move(.answered(let status, let body)): return Answer(status: status, json: body)
-        case .move(.refused(.billedAtStripe)) where passed.method == "GET": return nil
-        case .move(.refused(let refusal)):
+        switch try await reader.ask(.pass(passed)) {
+        case .success((401, _)): throw .refusedByStripe
+        case .success(let (status, body)): return Answer(status: status, json: body)
+        case .failure(.billedAtStripe) where passed.method == "GET": return nil
+        case .failure(let refusal):
             throw .invalid(refusal.text, code: refusal == .billedAtStripe ? refusal.rawValue : nil)
-        default: throw .unavailable
         }
     }
 
@@ -179,10 +178,8 @@ extension MerchantService {
         // A command that has used up its time still has to tell its outcome.
         let end = max(deadline, loop.now + .seconds(2))
         for start in stride(from: 0, to: stems.count, by: MoveQuery.idCountMax) {
-            let query = MoveQuery.names(Array(stems[start...].prefix(MoveQuery.idCountMax)))
-            guard
-                case .move(.names(let aliases)) = await gateway.answer(
-                    .move(query), by: asker, deadline: end)
+            let query = ShardQuery.aliases(of: Array(stems[start...].prefix(MoveQuery.idCountMax)))
+            guard case .success(let aliases) = await gateway.ask(query, by: asker, deadline: end)
             else { throw .unavailable }
             for alias in aliases {
                 names.add(alias)

@@ -35,13 +35,12 @@ extension MerchantService {
         guard let signature = request.header("stripe-signature"),
             signature.utf8.count <= RelayAddress.signatureByteCountMax
         else { return 400 }
-        guard visitsInFlight < limits.requestsInFlightMax else { return 429 }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
-        let query = MoveQuery.relay(signature: signature, body: request.body.read { Array($0) })
+        guard visits.begin() else { return 429 }
+        defer { visits.end() }
+        let query = ShardQuery.relay(signature: signature, body: request.body.read { Array($0) })
         guard
-            case .move(.answered(let status, _)) = await gateway.answer(
-                .move(query), by: address.asker, deadline: deadline)
+            case .success(let status) = await gateway.ask(
+                query, by: address.asker, deadline: deadline)
         else { return 503 }
         if status == 200 { request.onAuthentication() }
         return status

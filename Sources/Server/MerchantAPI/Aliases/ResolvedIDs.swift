@@ -18,22 +18,17 @@ struct ResolvedIDs {
 
     init(
         _ texts: [String], by reader: MerchantReader, asksAlways: Bool,
-        query: ([String]) -> MoveQuery
+        query: ([String]) -> ShardQuery<IDResolution>
     ) async throws(APIError) {
         owner = MerchantMode(merchant: reader.caller.merchant, isLive: reader.caller.isLive)
         guard reader.clusterVersion.supports(.moving) else { return }
         let end = max(texts.count, asksAlways ? 1 : 0)
         for start in stride(from: 0, to: end, by: MoveQuery.idCountMax) {
             let part = Array(texts[start...].prefix(MoveQuery.idCountMax))
-            let ids: [ResolvedID]
-            switch try await reader.ask(.move(query(part))) {
-            case .move(.resolved(let all, let hasMove)): (ids, self.hasMove) = (all, hasMove)
-            case .move(.located(let all, let hasMove, let side, let methods)):
-                (ids, self.hasMove, keySide) = (all, hasMove, side)
-                unpayable += methods
-            default: throw .unavailable
-            }
-            for id in ids { found[id.foreign] = id }
+            let known = try await reader.ask(query(part))
+            (hasMove, keySide) = (known.hasMove, known.keySide)
+            unpayable += known.unpayable
+            for id in known.ids { found[id.foreign] = id }
         }
     }
 

@@ -61,10 +61,7 @@ struct BrowserCall {
     }
 
     func method(_ id: PaymentMethodID) async throws(APIError) -> PaymentMethod? {
-        guard case .paymentMethod(let method) = try await reader.ask(.paymentMethod(id)) else {
-            throw .unavailable
-        }
-        return method
+        try await reader.ask(.paymentMethod(id))
     }
 
     /// Makes a payment method or a token.

@@ -22,9 +22,7 @@ enum BrowserIntent {
             (self, expected) = (.payment(payment), payment.clientSecretText)
         case .setup:
             let stem = try SetupRoutes.resource.stem(id)
-            guard
-                case .object(.setupIntent(let intent)?) = try await reader.ask(
-                    .setupIntent(SetupIntentID(stem: stem)))
+            guard let intent = try await reader.ask(.setupIntent(SetupIntentID(stem: stem)))
             else { throw SetupRoutes.resource.missing(id) }
             (self, expected) = (.setup(intent), intent.clientSecretText)
         }

@@ -64,7 +64,7 @@ extension MerchantService {
 
 extension APIRequest {
     /// In live mode a private address is that of a proxy, which all customers share.
-    func payerAddress(isLive: Bool) -> String? {
+    package func payerAddress(isLive: Bool) -> String? {
         remoteAddress.flatMap { text in
             PayerAddress(text).flatMap { $0.isPublic || !isLive ? text : nil }
         }

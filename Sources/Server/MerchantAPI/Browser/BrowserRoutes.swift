@@ -105,14 +105,12 @@ enum BrowserRoutes {
                 param: CustomerSession.parameter)
         }
         let cards = try await session?.cards(call.reader) ?? []
-        guard case .offer(let linksNeedPage) = try await call.reader.ask(.offer) else {
-            throw .unavailable
-        }
+        let linksNeedPage = try await call.reader.ask(.needsProcessorPage)
         let needsProcessorPage = linksNeedPage || !call.context.takesCardNumbers
         // In test mode the processors' tokens stand for the numbers of test cards.
         let hasFields = call.context.takesCardNumbers && !(linksNeedPage && call.caller.isLive)
         let methods = try await ElementMethods(intent, deferred, call)
-        let saves = await call.service.savesAtProcessor
+        let saves = call.service.savesAtProcessor
         return Answer(for: call.viewer) { [caller = call.caller] writer in
             writer.declare(elementsSession)
             writer.member("object", "elements_session")
@@ -144,8 +142,7 @@ enum BrowserRoutes {
     private static func paymentPage(_ call: inout BrowserCall) async throws(APIError) -> Answer {
         try call.allow([])
         guard let id = SessionID(call.id, isLive: call.caller.isLive),
-            case .object(.checkout(let record)?) = try await call.reader.ask(
-                .checkout(.record(.session(id))))
+            let record = try await call.reader.ask(.checkout(.session(id)))
         else { throw .noSuch("checkout.session", call.id, param: "session", status: 404) }
         let status = CheckoutPage.Status(record)
         guard status == .open else {

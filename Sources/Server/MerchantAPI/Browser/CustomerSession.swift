@@ -83,14 +83,11 @@ struct CustomerSession {
     /// The newest cards; none of a deleted customer.
     func cards(_ reader: MerchantReader) async throws(APIError) -> [PaymentMethod] {
         guard features.contains(.redisplay),
-            case .object(.customer(let found)?) = try await reader.ask(.customer(customer)),
-            found.details != nil
+            try await reader.ask(.customer(customer))?.details != nil
         else { return [] }
         // Bank accounts are among them, which the element does not show.
         let page = ObjectPage(kind: .methods(of: customer), limit: 100, cursor: nil)
-        guard case .objects(let records, _) = try await reader.ask(.objects(page)) else {
-            throw .unavailable
-        }
+        guard let records = try await reader.ask(.objects(page))?.items else { throw .unavailable }
         let methods = records.compactMap { PaymentMethod(record: $0) }
         return Array(methods.filter { $0.instrument.kind == .card }.prefix(cardCountMax))
     }

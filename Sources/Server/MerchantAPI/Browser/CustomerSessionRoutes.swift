@@ -31,7 +31,7 @@ enum CustomerSessionRoutes {
                 [.paymentMethods], writing: removes, for: "A session with the customer's cards")
         }
         guard let id = CustomerID(name),
-            case .object(.customer(let customer)?) = try await call.reader.ask(.customer(id)),
+            let customer = try await call.reader.ask(.customer(id)),
             customer.details != nil
         else { throw .noSuch("customer", name, param: "customer", status: 400) }
         let service = call.reader.service

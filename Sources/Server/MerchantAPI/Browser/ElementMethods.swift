@@ -65,7 +65,7 @@ struct ElementMethods {
         }
         if let amount {
             let languages = call.exchange.request.header("accept-language") ?? ""
-            let country = PageLocale(chosen: nil, accepted: languages).country
+            let country = LanguageWishes(chosen: nil, accepted: languages).country
             kinds = MethodOrder.offered(among: kinds, for: amount, country: country)
         }
         if kinds.isEmpty { kinds = [.card] }

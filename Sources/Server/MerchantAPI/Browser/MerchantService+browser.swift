@@ -37,11 +37,10 @@ extension MerchantService {
     private func holder(
         of entry: MerchantDirectory.PublishableKey, _ key: CallerKey, _ request: APIRequest
     ) async throws(APIError) -> Caller {
-        let reply = await gateway.answer(
+        let reply = await gateway.ask(
             .account, by: MerchantAsker(merchant: entry.merchant, isLive: entry.isLive),
             deadline: request.receivedAt + limits.deadline)
-        guard case .object(let record) = reply else { throw .unavailable }
-        let account = record.flatMap(Account.init(record:))
+        guard case .success(let account) = reply else { throw .unavailable }
         guard account?.closed == nil else { throw .endedKey(key.shown) }
         let settings = account?.settings
         var caller = Caller(
@@ -58,12 +57,10 @@ extension MerchantService {
     /// not know that key, and so cannot refuse it with the request.
     @inline(never)
     func confirmOpen(_ caller: Caller, by deadline: MonotonicInstant) async throws(APIError) {
-        let reply = await gateway.answer(
+        let reply = await gateway.ask(
             .account, by: caller.asker(in: gateway.clusterVersion), deadline: deadline)
-        guard case .object(let record) = reply else { throw .unavailable }
-        guard record.flatMap(Account.init(record:))?.closed == nil else {
-            throw error(.keyEnded, of: caller, key: nil)
-        }
+        guard case .success(let account) = reply else { throw .unavailable }
+        guard account?.closed == nil else { throw error(.keyEnded, of: caller, key: nil) }
     }
 
     /// Runs the handler among the visits of the payment page, so that strangers cannot take the
@@ -72,10 +69,18 @@ extension MerchantService {
         _ call: inout BrowserCall, by handler: APIRoute.Browser
     ) async throws(APIError) -> Answer {
         defer { call.parameters.wipeSecrets() }
-        guard visitsInFlight < limits.requestsInFlightMax else { throw .overloaded }
-        (requestsInFlight, visitsInFlight) = (requestsInFlight - 1, visitsInFlight + 1)
-        defer { (requestsInFlight, visitsInFlight) = (requestsInFlight + 1, visitsInFlight - 1) }
+        guard visits.begin() else { throw .overloaded }
+        requestsInFlight -= 1
+        defer {
+            requestsInFlight += 1
+            visits.end()
+        }
         return try await handler(&call)
+    }
+
+    /// Whether a card that is to be saved goes to the processor's page like any other.
+    nonisolated var savesAtProcessor: Bool {
+        gateway.clusterVersion.supports(.processorSetups) || !limits.takesCardNumbers
     }
 
     /// The publishable keys of the node's file.

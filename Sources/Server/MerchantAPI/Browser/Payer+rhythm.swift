@@ -1,10 +1,10 @@
-import Payments
-import Primitives
-import Risk
+package import Payments
+package import Primitives
+package import Risk
 
 extension Payer {
     /// A payer in a browser. The rhythm itself goes no further than this node.
-    init(address: String?, rhythm: Rhythm?, _ version: ClusterVersion) {
+    package init(address: String?, rhythm: Rhythm?, _ version: ClusterVersion) {
         self.init(address: address, robotScore: rhythm?.robotLikeness.map { UInt8(clamping: $0) })
         guard let rhythm, version.supports(.sharedRisk) else { return }
         entry = PageEntry(

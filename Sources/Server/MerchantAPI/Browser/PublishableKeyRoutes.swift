@@ -15,7 +15,7 @@ enum PublishableKeyRoutes {
         try call.parameters.finish()
         let (caller, service) = (call.caller, call.reader.service)
         var keys: [(text: String, ends: Timestamp?)] = []
-        if case .object(.account(let account)?) = try await call.reader.ask(.account) {
+        if let account = try await call.reader.ask(.account) {
             let now = service.gateway.agreedTime ?? service.loop.wallTime
             keys = account.keys.reversed().filter { key in
                 key.access == .publishable && key.isLive == caller.isLive && key.isValid(at: now)

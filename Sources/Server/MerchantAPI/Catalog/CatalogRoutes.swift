@@ -126,11 +126,10 @@ enum CatalogRoutes {
     ) async throws(APIError) -> ([MerchantRecord], hasMore: Bool) {
         let page = try call.parameters.page(of: list, resource.name) { ProductID($0)?.description }
         try call.parameters.finish()
-        switch try await call.reader.ask(.catalog(page)) {
-        case .objects(let records, let hasMore): return (records, hasMore)
-        case .noSuchObject: throw .noSuchCursor(resource.name, isBefore: page.isBefore)
-        default: throw .unavailable
+        guard let (records, hasMore) = try await call.reader.ask(.catalog(page)) else {
+            throw .noSuchCursor(resource.name, isBefore: page.isBefore)
         }
+        return (records, hasMore)
     }
 }
 
@@ -140,7 +139,7 @@ extension MerchantReader {
         var list = CatalogList(isOfPrices: false)
         list.names = [text]
         let reply = try await ask(.catalog(CatalogPage(kind: list, limit: 1)), requiring: .catalog)
-        guard case .objects(let records, _) = reply else { throw .unavailable }
+        guard let records = reply?.items else { throw .unavailable }
         return records.first.flatMap { Product(record: $0) }
     }
 }

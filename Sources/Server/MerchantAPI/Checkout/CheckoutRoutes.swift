@@ -106,9 +106,7 @@ extension MerchantReader {
         let subject: CheckoutSubject =
             kind == .links
             ? .link(try .named(text)) : .session(try .named(text, isLive: caller.isLive))
-        if case .object(.checkout(let record)?) = try await ask(.checkout(.record(subject))) {
-            return record
-        }
+        if let record = try await ask(.checkout(subject)) { return record }
         throw kind == .links
             ? .noSuch("payment link", text, param: "payment_link", status: 404)
             : .noSuch("checkout.session", text, param: "session", status: 404)
@@ -117,7 +115,7 @@ extension MerchantReader {
     fileprivate func list(
         _ page: CheckoutPage, url: String, _ kind: String, _ expansion: Expansion
     ) async throws(APIError) -> Answer {
-        guard case .objects(let found, let hasMore) = try await ask(.checkout(.list(page)))
+        guard let (found, hasMore) = try await ask(.checkouts(page))
         else { throw .noSuchCursor(kind, isBefore: page.isBefore) }
         return try await answer(listing: found, url: url, hasMore: hasMore, expansion)
     }

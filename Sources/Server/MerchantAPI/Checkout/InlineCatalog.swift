@@ -32,8 +32,7 @@ enum InlineCatalog {
             let stem = IdentifierStem(utf8: rest.prefix(IdentifierStem.characterCount)),
             stem.slot == call.caller.merchant.stem.slot,
             call.reader.clusterVersion.supports(.shopParameters),
-            case .object(.checkout(let record)?) = try await call.reader.ask(
-                .checkout(.withLines(stem)))
+            let record = try await call.reader.ask(.checkout(withLines: stem))
         else { return nil }
         let place = record.terms.items.indices.first { record.lineID(prefix, $0) == call.id }
         return place.map { (record, $0) }

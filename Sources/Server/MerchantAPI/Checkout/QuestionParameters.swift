@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 // Reads the parameters that add fields to the page. An empty list clears its fields.
@@ -27,14 +27,14 @@ extension Parameters {
         var codes: [String] = []
         for (place, text) in try takeArray(name).enumerated() {
             // `ZZ`, the unknown region, is in the public API's list, which shops send whole.
-            guard CountryNames.codes.contains(text) || text == "ZZ" else {
+            guard Country.addressCodes.contains(text) || text == "ZZ" else {
                 throw .invalid(
                     "Invalid country: \(APIError.shown(text)). Use a code of ISO 3166-1 in "
                         + "capitals, such as US or DE.", param: "\(name)[\(place)]")
             }
             if !codes.contains(text) { codes.append(text) }
         }
-        guard codes.contains(where: CountryNames.codes.contains) else { throw .missing(name) }
+        guard codes.contains(where: Country.addressCodes.contains) else { throw .missing(name) }
         return codes
     }
 
@@ -124,4 +124,9 @@ extension Parameters {
         }
         return text
     }
+}
+
+extension Country {
+    /// ISO 3166-1, with Ascension, Tristan da Cunha and Kosovo, as the public API has them.
+    package static let addressCodes = Set(all.map(\.code) + ["AC", "TA"])
 }

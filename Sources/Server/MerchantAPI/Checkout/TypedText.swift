@@ -79,7 +79,7 @@ package enum TypedText {
     }
 
     /// The text with ASCII for the digits of every script.
-    static func withASCIIDigits(_ text: String) -> String {
+    package static func withASCIIDigits(_ text: String) -> String {
         let scalars = text.unicodeScalars.map { $0.asciiDigit.map { Unicode.Scalar($0) } ?? $0 }
         return String(String.UnicodeScalarView(scalars))
     }

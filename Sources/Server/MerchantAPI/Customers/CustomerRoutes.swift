@@ -82,8 +82,8 @@ extension MerchantReader {
     fileprivate func customers(
         on id: TestClockID, email: String?, _ page: ObjectPage, _ expansion: Expansion
     ) async throws(APIError) -> Answer {
-        let reply = try await ask(Reference.testClock(id).query, requiring: .billing)
-        guard case .object(.testClock(let clock)?) = reply, !clock.header.isDeleted else {
+        let clock = try await ask(.record(TestClock.self, id.stem), requiring: .billing)
+        guard let clock, !clock.header.isDeleted else {
             throw .noSuch("test clock", id.description, param: "test_clock", status: 400)
         }
         let whole = try await bring(clock.customers.map { .customer($0) }, to: .none)
@@ -123,8 +123,7 @@ extension MerchantReader {
             kind: .customers, query: SearchQuery([condition], needsAll: true), limit: page.limit,
             cursor: cursor)
         guard
-            case .objects(let records, let hasMore) = try await ask(
-                .search(search), requiring: .records)
+            let (records, hasMore) = try await ask(.records(matching: search), requiring: .records)
         else { throw .noSuchCursor("customer", isBefore: false) }
         return try await answer(
             listing: records, url: "/v1/customers", hasMore: hasMore, expansion)

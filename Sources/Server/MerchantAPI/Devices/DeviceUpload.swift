@@ -144,8 +144,6 @@ struct DeviceUpload {
 
 extension MerchantReader {
     func device(_ id: DeviceID) async throws(APIError) -> Device? {
-        let reply = try await ask(.record(RecordID(.device, id.stem)), requiring: .devices)
-        guard case .object(.device(let device)?) = reply else { return nil }
-        return device
+        try await ask(.record(Device.self, id.stem), requiring: .devices)
     }
 }

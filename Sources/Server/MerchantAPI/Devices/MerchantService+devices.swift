@@ -35,16 +35,14 @@ extension MerchantService {
         let exchange = Exchange(
             request: request, id: "req_" + Base62.random(14, from: random), deadline: deadline)
         var answer = Answer(.overloaded)
-        if visitsInFlight < limits.requestsInFlightMax {
-            visitsInFlight += 1
-            defer { visitsInFlight -= 1 }
+        if visits.begin() {
+            defer { visits.end() }
             do throws(APIError) {
                 answer = try await takeSales(at: address, exchange)
             } catch {
                 answer = Answer(error)
             }
         }
-        count(DeviceAddress.template, status: answer.status)
         var response = exchange.response(answer)
         // A browser would ask its user for a password.
         response.headers.removeAll { $0.name == "WWW-Authenticate" }
@@ -73,10 +71,7 @@ extension MerchantService {
             key.accepts(proof, of: Array(address.path.utf8))
         else { throw reject(.unknownDevice, exchange.request) }
         if !device.isRevoked { exchange.request.onAuthentication() }
-        guard case .object(let record) = try await stranger.ask(.account) else {
-            throw .unavailable
-        }
-        let account = record.flatMap(Account.init(record:))
+        let account = try await stranger.ask(.account)
         guard account?.closed == nil else { throw .closedAccountOfDevice }
         let known = reader(for: address, account, exchange)
         try callerLimits.take(known.caller, at: loop.now)

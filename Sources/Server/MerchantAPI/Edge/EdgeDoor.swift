@@ -5,7 +5,6 @@ package import Primitives
 import Rules
 package import Telemetry
 import Vault
-import WebAssets
 
 /// Answers the requests that an edge need not forward: files, and strangers that the front door
 /// refuses. Members check the others again, as only they know whether a key is valid.
@@ -16,14 +15,16 @@ package actor EdgeDoor: LoopActor {
     }
 
     private let door: FrontDoor
+    private let pages: [PageRoute]
     private let random: any RandomSource
     /// Stands for all members: an edge shares no scores and no demand.
     private static let source = MemberID(1)
 
     package init(
         loop: any NodeLoop, name: String, trustedProxies: [IPRange], random: any RandomSource,
-        metrics: MetricRegistry
+        metrics: MetricRegistry, pages: [PageRoute]
     ) {
+        self.pages = pages
         self.loop = loop
         self.random = random
         // An edge gets no decoys, so it digests no card and has no notices.
@@ -67,8 +68,8 @@ package actor EdgeDoor: LoopActor {
         guard RefusalPage.id(in: request.path) == nil, var passage = door.begin(request) else {
             return nil
         }
-        if let page = Page(request) {
-            return await door.refusal(&passage, request, page.exposure(at: request.path))
+        if let page = Page(request, among: pages) {
+            return await door.refusal(&passage, request, page.exposure)
         }
         guard request.header("authorization") == nil || request.key?.publishable != nil else {
             return nil
@@ -83,27 +84,17 @@ package actor EdgeDoor: LoopActor {
 
     /// The script, a frame of its fields, or an asset; nil for any other request.
     package func file(for request: APIRequest, hasForeignMerchants: Bool) -> APIResponse? {
-        guard let page = Page(request) else { return nil }
-        // A member's page may name the asset of another release.
-        if case .asset(let asset) = page,
-            WebAsset.address(of: asset.name) == "\(request.path)?\(request.query)"
-        {
-            let (headers, body) = asset.response(
-                query: request.query, acceptEncoding: request.header("accept-encoding"))
-            return APIResponse(status: 200, headers: headers, body: body)
-        }
-        // Only a member knows whether a frame belongs in another jurisdiction, or takes no card.
-        guard case .script(let part) = page, !(part.isFrame && hasForeignMerchants) else {
-            return nil
-        }
-        return part.response(to: request, takesCardNumbers: true).compressible(as: page)
+        guard let page = Page(request, among: pages) else { return nil }
+        return page.atEdge?(hasForeignMerchants)?.compressible(as: page)
     }
 
     /// An error of the edge's own, in the form that a member would give it.
     package func response(
         _ error: APIError, to request: APIRequest, _ passage: Passage? = nil
     ) -> APIResponse {
-        guard Page(request) == nil else { return RefusalPage.response(error, id: nil, to: request) }
+        guard Page(request, among: pages) == nil else {
+            return RefusalPage.response(error, id: nil, to: request)
+        }
         var exchange = Exchange(
             request: request, id: "req_" + Base62.random(14, from: random),
             deadline: request.receivedAt)

@@ -72,9 +72,7 @@ extension MerchantReader {
         guard let id = EventID(text), id.merchant == caller.merchant,
             id.isLive == caller.isLive
         else { throw missing }
-        guard case .events(let events, _) = try await ask(.event(id.number), requiring: .events),
-            events.first?.id == id,
-            let event = events.first
+        guard let event = try await ask(.event(id.number), requiring: .events), event.id == id
         else { throw missing }
         return event
     }
@@ -102,10 +100,7 @@ extension MerchantReader {
         let page = EventPage(
             limit: 1, cursor: number.map { .after($0 + 1) }, types: [], createdFrom: nil,
             createdThrough: nil)
-        guard case .events(let found, _) = try await ask(.events(page), requiring: .events) else {
-            throw .unavailable
-        }
-        return found.first?.id
+        return try await ask(.events(page), requiring: .events).items.first?.id
     }
 
     /// A page without the events that the version does not have, filled up from the next ones.
@@ -115,10 +110,7 @@ extension MerchantReader {
         let isBackwards = page.isBefore
         var (told, next) = ([MerchantEvent](), page)
         while true {
-            guard
-                case .events(let found, let hasMore) = try await ask(
-                    .events(next), requiring: .events)
-            else { throw .unavailable }
+            let (found, hasMore) = try await ask(.events(next), requiring: .events)
             let kept = found.filter { $0.isTold(in: version) }
             told = isBackwards ? kept + told : told + kept
             if told.count > page.limit {

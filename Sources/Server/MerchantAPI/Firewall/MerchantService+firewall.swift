@@ -1,18 +1,5 @@
 import Payments
 
-extension Page {
-    func exposure(at path: String) -> Exposure {
-        switch self {
-        case .notice, .relay, .processor, .challenge: .exempt
-        case .asset, .script: .file
-        case .oauth, .device: .guarded
-        case .description, .reference, .home, .logo, .receipt: .open
-        case .payment: .payer(of: PaymentPageAddress(path)?.owner)
-        case .billing(let address): .payer(of: address.owner)
-        }
-    }
-}
-
 extension MerchantService {
     /// A page, unless the firewall refuses it.
     func showChecked(_ page: Page, _ exchange: inout Exchange) async -> APIResponse {
@@ -20,18 +7,35 @@ extension MerchantService {
         if let id = RefusalPage.id(in: request.path), request.method != "POST" {
             return RefusalPage.response(RefusalPage.error(id), id: id, to: request)
         }
-        guard let firewall, var passage = exchange.passage else {
-            return await show(page, request, exchange.deadline)
-        }
+        let context = PageContext(service: self, request: request, deadline: exchange.deadline)
+        guard let firewall, var passage = exchange.passage else { return await show(page, context) }
         defer { exchange.passage = passage }
-        let exposure = page.exposure(at: request.path)
-        let refusal = await firewall.refusal(&passage, request, exposure) {
-            [deadline = exchange.deadline] in
-            await self.sparedFields(of: page, request, deadline)
+        let refusal = await firewall.refusal(&passage, request, page.exposure) {
+            await self.sparedFields(of: page, context)
         }
         if let refusal { return refusal }
-        let response = await show(page, request, exchange.deadline)
-        return await firewall.review(response, &passage, request, exposure)
+        let response = await show(page, context)
+        return await firewall.review(response, &passage, request, page.exposure)
+    }
+
+    private func show(_ page: Page, _ context: PageContext) async -> APIResponse {
+        let request = context.request
+        if request.method == "POST", !page.textFields.isEmpty { countTexts(inForm: request.body) }
+        let response =
+            if let elsewhere = page.misdirection?(context) { elsewhere } else {
+                await page.show(context)
+            }
+        count(page.template, status: response.status)
+        return response
+    }
+
+    /// The text fields that the Core Rule Set leaves alone; none without a valid session.
+    private func sparedFields(of page: Page, _ context: PageContext) async -> Set<String> {
+        guard context.request.method == "POST", !page.textFields.isEmpty,
+            let hasSession = page.hasSession, visits.begin()
+        else { return [] }
+        defer { visits.end() }
+        return await hasSession(context) ? page.textFields : []
     }
 
     func passFirewall(_ exchange: inout Exchange, of caller: Caller?) async throws(APIError) {

@@ -49,7 +49,7 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     }
 
     /// The method, if it has the form of one: it is repeated in messages, and could be anything.
-    var shownMethod: String {
+    package var shownMethod: String {
         let isWord = method.utf8.allSatisfy { (0x41...0x5A).contains($0) }
         return isWord && method.utf8.count <= 16 ? method : "?"
     }

@@ -8,7 +8,7 @@ extension APIError {
         cardNumber(in: "The parameter \(shown(name))", param: shown(name))
     }
 
-    static let cardNumbersOffCode = "card_numbers_not_accepted"
+    package static let cardNumbersOffCode = "card_numbers_not_accepted"
 
     /// The refusal of a cluster with `cluster.card_numbers: false`.
     static func cardNumbersOff(param: String?) -> APIError {
@@ -38,7 +38,7 @@ extension Parameters {
     /// request anywhere else.
     ///
     /// - Parameter key: the request's idempotency key.
-    func refuseCardNumbers(key: String?) throws(APIError) {
+    package func refuseCardNumbers(key: String?) throws(APIError) {
         try refuseOwnCard(key: key)
         if let name = cardLikeTexts().evident.first { throw .cardNumber(inParameter: name) }
     }
@@ -113,7 +113,7 @@ extension MerchantService {
         guard !gateway.isVersionBehind else { throw .beingUpdated }
         var exempt: [ExemptField] = []
         if caller.access != .publishable, gateway.clusterVersion.supports(.textExemptions),
-            case .object(.account(let account)?) = try await reader.ask(.account)
+            let account = try await reader.ask(.account)
         {
             exempt = account.exemptFields
         }

@@ -26,11 +26,7 @@ extension APIResponse {
 
     /// The answer of a page, with the permission where its address is its only credential.
     func compressible(as page: Page) -> APIResponse {
-        switch page {
-        case .payment, .receipt, .script(.field), .script(.controller), .script(.texts):
-            isWorthCompressing ? compressible : self
-        default: self
-        }
+        page.isCompressible && isWorthCompressing ? compressible : self
     }
 }
 

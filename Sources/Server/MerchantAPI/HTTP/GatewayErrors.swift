@@ -5,7 +5,7 @@ import Requests
 // Errors that the gateway causes, whatever the route.
 extension APIError {
     /// The outcome is unknown at the deadline; a retry with the same key gets it.
-    static let unavailable = APIError(
+    package static let unavailable = APIError(
         status: 503, kind: .apiError,
         message: "The outcome of this request is not known yet, or it could not be taken. Retry it "
             + "with the same idempotency key.", shouldRetry: true)

@@ -23,8 +23,10 @@ extension MerchantService {
     ///
     /// - Parameter head: the request without its body.
     public func misdirection(of head: APIRequest) async -> APIResponse? {
-        if let answer = misdirection(ofPaymentPage: head) { return answer }
-        if let answer = misdirection(ofBillingPage: head) { return answer }
+        if let page = Page(head, among: pages) {
+            return page.misdirection?(
+                PageContext(service: self, request: head, deadline: head.receivedAt))
+        }
         guard let route = try? RouteMatch(head)?.route, route.mayCarryCard,
             let caller = try? await caller(of: head),
             let error = misdirection(of: route, by: caller, path: head.path)

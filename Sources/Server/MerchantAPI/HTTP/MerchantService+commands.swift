@@ -118,8 +118,7 @@ extension MerchantService {
         guard case .noSuchPaymentMethod = refusal else { throw draft.error(for: refusal, nil) }
         // An earlier try of this request may have ended between its two commands.
         let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
-        guard case .paymentMethod(let method?) = try await reader.ask(.paymentMethod(id)),
-            method.owner == .none
+        guard let method = try await reader.ask(.paymentMethod(id)), method.owner == .none
         else { return false }
         let wanted = method.applying(details)
         return wanted.billing == method.billing && wanted.metadata == method.metadata

@@ -24,7 +24,7 @@ public actor MerchantService {
     package nonisolated let guide: (any JurisdictionGuide)?
     /// Knows which addresses messages may be sent to.
     let webhooks: (any WebhookSender)?
-    let notices: (any NoticeReceiver)?
+    nonisolated let notices: (any NoticeReceiver)?
     /// Whether some merchants' cards must not come to this node: readable from any thread, so that
     /// a request needs no hop to the loop where there is one jurisdiction.
     public nonisolated var hasForeignMerchants: Bool { beganWithOthers || guide?.hasOthers == true }
@@ -38,14 +38,10 @@ public actor MerchantService {
     var callerLimits = CallerLimits()
     private var begunKeys = BegunKeys()
     var browserLimits = BrowserLimits()
-    /// Of each payment link: see `unpaidSessionCountMax`.
-    var unpaidSessions = PeriodCounter<PaymentLinkID>(period: .seconds(3600))
-    /// Those that were taken out of `unpaidSessions` when their payer saw the success.
-    var paidSessions = PeriodCounter<SessionID>(period: .seconds(3600))
-    var codeGuesses = CodeGuesses()
     var knownNames = KnownNames()
-    /// Requests to the payment page. They need no key, and so have a bound of their own.
-    var visitsInFlight = 0
+    nonisolated let visits: VisitLimit
+    /// Those of `PayerPages`.
+    let pages: [PageRoute]
     private var counters = RequestCounters()
     public internal(set) var requestsInFlight = 0
     private let duration: MetricRegistry.Histogram
@@ -66,8 +62,10 @@ public actor MerchantService {
         limits: MerchantAPILimits = MerchantAPILimits(), metrics: MetricRegistry = MetricRegistry(),
         tracer: Tracer? = nil, activity: MerchantActivity = MerchantActivity(),
         checks: RequestChecks = RequestChecks(), notices: (any NoticeReceiver)? = nil,
-        firewall: FrontDoor? = nil
+        firewall: FrontDoor? = nil, pages: [PageRoute] = []
     ) {
+        self.pages = pages
+        visits = VisitLimit(maximum: limits.requestsInFlightMax)
         self.firewall = firewall
         self.checks = checks
         self.notices = notices
@@ -146,7 +144,7 @@ public actor MerchantService {
 
     @inline(never)
     private func page(_ exchange: inout Exchange) async -> APIResponse? {
-        guard let page = Page(exchange.request) else { return nil }
+        guard let page = Page(exchange.request, among: pages) else { return nil }
         let request = exchange.request
         let mark = gateway.workGuard?.begin(
             .page(

@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 extension Parameters {
@@ -77,7 +77,7 @@ extension Parameters {
     }
 
     /// An e-mail address, as far as that can be checked: text on both sides of one `@`.
-    mutating func emailAddress(_ name: String) throws(APIError) -> String? {
+    package mutating func emailAddress(_ name: String) throws(APIError) -> String? {
         guard let address = try clearableText(name, characterCountMax: 512) else { return nil }
         let halves = address.split(separator: "@", omittingEmptySubsequences: false)
         guard halves.count == 2, !halves[0].isEmpty, !halves[1].isEmpty,
@@ -134,7 +134,7 @@ extension Parameters {
     }
 
     /// Name, e-mail address, phone and address below `name`.
-    mutating func billingDetails(
+    package mutating func billingDetails(
         _ name: String, hasEmail: Bool = true
     ) throws(APIError) -> BillingDetails {
         var billing = BillingDetails()
@@ -189,7 +189,7 @@ extension String {
 
     /// Whether an e-mail address ends in a domain that mail can reach: `example.com`, and neither
     /// `example`, `example.c` nor `example..com`.
-    var hasDomainEnding: Bool {
+    package var hasDomainEnding: Bool {
         guard let sign = lastIndex(of: "@") else { return false }
         let labels = self[sign...].dropFirst().unicodeScalars
             .split(separator: ".", omittingEmptySubsequences: false)

@@ -2,7 +2,7 @@ import Payments
 import Primitives
 
 /// The facts beside its parameters that reading a command needs.
-struct ReadingContext: Sendable {
+package struct ReadingContext: Sendable {
     let isLive: Bool
     /// The merchant's name on statements; empty where none is configured.
     let merchantName: String
@@ -27,9 +27,12 @@ struct ReadingContext: Sendable {
 
     /// Whether a cardholder may be sent to a page. In live mode that is a processor's; the
     /// gateway's own page is that of the test issuers.
-    func mayRedirect(forSetup: Bool) -> Bool {
+    package func mayRedirect(forSetup: Bool) -> Bool {
         !isLive || clusterVersion.supports(forSetup ? .processorSetups : .processors)
     }
+
+    /// For a new payment.
+    var receiptOrigin: String? { clusterVersion.supports(.branding) ? origin : nil }
 
     /// A secret for the signatures of webhooks.
     func newSecret() -> String { "whsec_" + Base62.random(32, from: random) }

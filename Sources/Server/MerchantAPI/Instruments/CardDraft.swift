@@ -1,13 +1,13 @@
-import Payments
+package import Payments
 import Primitives
 
 /// A card as the caller wrote it, checked and not sealed yet.
-struct CardDraft: Sendable {
-    let number: CardNumber
+package struct CardDraft: Sendable {
+    package let number: CardNumber
     let expiry: CardExpiry
     /// ASCII digits.
     let verificationCode: SensitiveBytes?
-    var billing: BillingDetails
+    package var billing: BillingDetails
     var metadata: Metadata
     /// The stored method whose number this is; nil for a new card.
     private(set) var method: PaymentMethodID?
@@ -46,7 +46,7 @@ struct CardDraft: Sendable {
     }
 
     /// Reads `type` and `card` below `prefix`, which is empty or `payment_method_data`.
-    init(
+    package init(
         _ parameters: inout Parameters, below prefix: String, in context: ReadingContext
     ) throws(APIError) {
         let names = prefix.isEmpty ? Names.top : Names.nested

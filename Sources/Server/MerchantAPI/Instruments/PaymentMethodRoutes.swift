@@ -83,10 +83,7 @@ extension MerchantReader {
     fileprivate func method(_ text: String) async throws(APIError) -> PaymentMethod {
         let ofCard = IdentifierStem(prefix: "card_", text).map { PaymentMethodID(stem: $0) }
         guard let id = PaymentMethodID(text) ?? ofCard else { throw .noSuchMethod(text) }
-        guard case .paymentMethod(let method) = try await ask(.paymentMethod(id)) else {
-            preconditionFailure("the gateway answered a question about \(id) with something else")
-        }
-        guard let method else { throw .noSuchMethod(text) }
+        guard let method = try await ask(.paymentMethod(id)) else { throw .noSuchMethod(text) }
         return method
     }
 
@@ -97,11 +94,7 @@ extension MerchantReader {
         let type = try parameters.text("type")
         let page = try parameters.objectPage(.methods(of: customer), "PaymentMethod", "pm_")
         try parameters.finish()
-        guard
-            case .object(.customer(let found)?) = try await ask(
-                .customer(customer), requiring: .records),
-            found.details != nil
-        else {
+        guard try await ask(.customer(customer), requiring: .records)?.details != nil else {
             throw .noSuch(
                 "customer", customer.description, param: param, status: param == "id" ? 404 : 400)
         }
@@ -120,7 +113,7 @@ extension MerchantReader {
                 kind: page.kind, limit: cursor == page.cursor ? min(100, page.limit + 1) : 100,
                 cursor: cursor, createdFrom: page.createdFrom,
                 createdThrough: page.createdThrough)
-            guard case .objects(let records, let hasMore) = try await ask(.objects(part)) else {
+            guard let (records, hasMore) = try await ask(.objects(part)) else {
                 throw .noSuchCursor("PaymentMethod", isBefore: page.isBefore)
             }
             let outward = page.isBefore ? records.reversed() : records

@@ -25,8 +25,7 @@ enum TokenRoutes {
     private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
         guard let stem = IdentifierStem(prefix: "tok_", call.id),
-            case .paymentMethod(let method?) = try await call.reader.ask(
-                .paymentMethod(PaymentMethodID(stem: stem))),
+            let method = try await call.reader.ask(.paymentMethod(PaymentMethodID(stem: stem))),
             method.instrument.card?.custody == .vault
         else { throw .noSuch("token", call.id, param: "token", status: 404) }
         return Answer(for: call.viewer) { $0.token(method) }

@@ -31,10 +31,9 @@ enum InvoicePreviews {
         call.parameters.fates = RouteFates.of("POST /v1/invoices/create_preview")
         try call.parameters.checkFates()
         let preview = try read(&call.parameters, in: call.caller.version)
-        switch try await call.reader.ask(.billing(.preview(preview))) {
-        case .object(.invoice(let invoice)?): return invoice
-        case .refused(let refusal): throw APIError(refusal)
-        default: throw .unavailable
+        switch try await call.reader.ask(.preview(preview)) {
+        case .success(let invoice): return invoice
+        case .failure(let refusal): throw APIError(refusal)
         }
     }
 

@@ -92,6 +92,7 @@ extension Invoice: APIObject {
                     + "the invoice's page for a new card, or cancel the subscription."
             )
         case .failed(let reason): return (reason.code, reason.message)
+        case .mayBeCanceled: return nil
         case .cardStopped:
             return (
                 "card_stopped",
@@ -235,7 +236,8 @@ extension JSONWriter {
             }
         }
         if invoice.collection == .held {
-            object("collection_hold") { $0.member("reason", "may_be_charged") }
+            let reason = invoice.obstacle == .mayBeCanceled ? "may_be_canceled" : "may_be_charged"
+            object("collection_hold") { $0.member("reason", reason) }
         }
         member("collection_method", "charge_automatically")
         let (name, method) = ("default_payment_method", invoice.defaultMethod)

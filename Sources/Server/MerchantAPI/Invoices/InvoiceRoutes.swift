@@ -130,10 +130,8 @@ struct LinePage {
 extension MerchantReader {
     /// Nil also for a deleted one, and for one that exists only if its payment succeeds.
     func invoice(_ id: InvoiceID) async throws(APIError) -> Invoice? {
-        let reply = try await ask(.record(RecordID(.invoice, id.stem)), requiring: .billing)
-        guard case .object(.invoice(let invoice)?) = reply, invoice.status != .deleted,
-            invoice.tentative == nil
-        else { return nil }
+        let invoice = try await ask(.record(Invoice.self, id.stem), requiring: .billing)
+        guard let invoice, invoice.status != .deleted, invoice.tentative == nil else { return nil }
         return invoice
     }
 }
@@ -147,11 +145,10 @@ extension RecordResource {
             IdentifierStem(prefix: cursorPrefix ?? prefix, $0)?.text(prefix: prefix)
         }
         try call.parameters.finish()
-        switch try await call.reader.ask(.billing(.list(page)), requiring: .billing) {
-        case .objects(let records, let hasMore): return (records, hasMore)
-        case .noSuchObject: throw .noSuchCursor(name, isBefore: page.isBefore)
-        default: throw .unavailable
-        }
+        guard
+            let (records, hasMore) = try await call.reader.ask(.billing(page), requiring: .billing)
+        else { throw .noSuchCursor(name, isBefore: page.isBefore) }
+        return (records, hasMore)
     }
 
     func answer(

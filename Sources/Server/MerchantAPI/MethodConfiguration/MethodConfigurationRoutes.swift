@@ -86,8 +86,7 @@ extension MerchantReader {
     /// Cards alone while the cluster has older nodes.
     func methodOffer() async throws(APIError) -> MethodOffer {
         guard clusterVersion.supports(.regionalMethods) else { return MethodOffer() }
-        guard case .methods(let offer) = try await ask(.methods) else { throw .unavailable }
-        return offer
+        return try await ask(.methods)
     }
 }
 

@@ -1,9 +1,9 @@
-import Payments
+package import Payments
 import Primitives
 import Requests
 
 /// Reads the parameters of mandates.
-enum MandateParameters {
+package enum MandateParameters {
     private static let group = "mandate_data[customer_acceptance]"
     /// Every debit keeps a copy of it.
     private static let userAgentCharacterCountMax = 512
@@ -11,7 +11,7 @@ enum MandateParameters {
     private static let leadSecondsMax: Int64 = 300
 
     /// The mandate that a payer accepts in a browser, or without an address on paper.
-    static func accepted(
+    package static func accepted(
         from address: String?, userAgent: String?, at time: Timestamp? = nil, prefix: String? = nil,
         in context: ReadingContext
     ) -> Mandate {

@@ -12,13 +12,12 @@ enum MandateRoutes {
     private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
         guard let stem = IdentifierStem(prefix: "mandate_", call.id),
-            case .paymentMethod(var method?) = try await call.reader.ask(
-                .paymentMethod(PaymentMethodID(stem: stem))), method.mandate != nil
+            var method = try await call.reader.ask(.paymentMethod(PaymentMethodID(stem: stem))),
+            method.mandate != nil
         else { throw .noSuch("mandate", call.id, param: "mandate", status: 404) }
         // Deleting a customer takes its methods away.
-        if let id = method.customer,
-            case .object(let customer?) = try await call.reader.ask(.customer(id)),
-            customer.isDeleted
+        if let id = method.customer, let customer = try await call.reader.ask(.customer(id)),
+            customer.header.isDeleted
         {
             method = method.owned(by: .detached)
         }

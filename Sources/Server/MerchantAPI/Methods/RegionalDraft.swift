@@ -1,8 +1,8 @@
-import Payments
-import Primitives
+package import Payments
+package import Primitives
 
 /// A regional method as the caller wrote it, checked and not sealed yet. No error repeats a number.
-struct RegionalDraft: Sendable {
+package struct RegionalDraft: Sendable {
     private enum Content {
         case plain(RegionalInstrument)
         case taxID(TaxID)
@@ -51,7 +51,7 @@ struct RegionalDraft: Sendable {
     /// - Parameters:
     ///   - number: the IBAN, phone number or tax id, as it was typed.
     ///   - choice: the name of the wallet's provider, or of the bank.
-    init(
+    package init(
         _ kind: Instrument.Kind, number: SensitiveBytes?, choice: String? = nil,
         billing: BillingDetails, isLive: Bool, below prefix: String = ""
     ) throws(APIError) {

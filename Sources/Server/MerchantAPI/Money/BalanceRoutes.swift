@@ -17,17 +17,14 @@ enum BalanceRoutes {
 
     private static func balance(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
-        guard case .balance(let balance)? = try await call.reader.record(.balance) else {
-            throw .unavailable
-        }
+        let balance = try await call.reader.ask(.balance)
         return Answer(for: call.viewer) { $0.balance(balance) }
     }
 
     private static func transaction(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
         guard let id = BalanceTransactionID(call.id),
-            case .transactions(let found, _) = try await call.reader.ask(
-                .money(.transaction(id))), let transaction = found.first
+            let transaction = try await call.reader.ask(.transaction(id))
         else {
             throw .noSuch("balance transaction", call.id, param: "id", status: 404)
         }
@@ -47,13 +44,6 @@ enum BalanceRoutes {
 }
 
 extension MerchantReader {
-    func record(_ query: MoneyQuery) async throws(APIError) -> MoneyRecord? {
-        if case .object(.money(let record)?) = try await ask(.money(query)) {
-            record
-        } else {
-            nil
-        }
-    }
 
     fileprivate func transactions(_ parameters: inout Parameters) async throws(APIError)
         -> ([BalanceTransaction], hasMore: Bool)
@@ -83,10 +73,9 @@ extension MerchantReader {
                     payout: payout?.id, limit: count, cursor: last?.id ?? after ?? before,
                     isBefore: before != nil, createdFrom: from, createdThrough: through)
                 if leaderFilters { (page.type, page.currency) = (type, currency) }
-                guard
-                    case .transactions(let found, let hasMore) = try await ask(
-                        .money(.transactions(page)))
-                else { throw missing }
+                guard let (found, hasMore) = try await ask(.transactions(page)) else {
+                    throw missing
+                }
                 return (found, hasMore)
             }
             if leaderFilters { return try await next(nil, limit) }
@@ -111,7 +100,7 @@ extension MerchantReader {
         guard let source else { return nil }
         var found: BalanceTransaction.Source?
         if let id = PayoutID(source),
-            case .payout(let payout)? = try await record(.payout(id))
+            let payout = try await ask(.payout(id))
         {
             found = .payout(payout)
         } else if let part = ["ch_", "re_", "dp_"].compactMap({ PartID(prefix: $0, source) }).first

@@ -56,17 +56,15 @@ extension Parameters {
 }
 
 extension MerchantReader {
-    func logo() async throws(APIError) -> EvidenceFile? {
-        guard clusterVersion.supports(.branding), case .file(let file)? = try await record(.logo)
-        else { return nil }
-        return file
+    package func logo() async throws(APIError) -> EvidenceFile? {
+        guard clusterVersion.supports(.branding) else { return nil }
+        return try await ask(.logo)
     }
 
-    func contents(of file: EvidenceFile) async throws(APIError) -> [UInt8] {
+    package func contents(of file: EvidenceFile) async throws(APIError) -> [UInt8] {
         var bytes: [UInt8] = []
         for piece in stride(from: 0, to: file.pieceCount, by: MoneyCommand.pieceCountMax) {
-            guard case .contents(let part) = try await ask(.money(.contents(file.id, piece: piece)))
-            else {
+            guard let part = try await ask(.contents(file.id, piece: piece)) else {
                 throw APIError(
                     status: 404, kind: .invalidRequest, code: "resource_missing",
                     message: "The file was removed, as no open dispute needed it.", param: "file")
@@ -78,7 +76,7 @@ extension MerchantReader {
 
     /// A removed file is still shown, as its disputes name it.
     fileprivate func file(_ text: String) async throws(APIError) -> EvidenceFile {
-        guard let id = FileID(text), case .file(let file)? = try await record(.file(id)),
+        guard let id = FileID(text), let file = try await ask(.file(id)),
             file.state != .uploading
         else { throw .noSuch("file", text, param: "file", status: 404) }
         return file

@@ -59,7 +59,7 @@ extension MerchantReader {
                 cursor: last?.header.stem.map { isBefore ? .before($0) : .after($0) }
                     ?? first.cursor, createdFrom: first.createdFrom,
                 createdThrough: first.createdThrough)
-            guard case .objects(let records, let hasMore) = try await ask(.objects(page)) else {
+            guard let (records, hasMore) = try await ask(.objects(page)) else {
                 throw .noSuchCursor(noun, isBefore: isBefore)
             }
             return (records.compactMap { Record(record: $0) }, hasMore)
@@ -67,7 +67,7 @@ extension MerchantReader {
     }
 
     func payout(_ text: String) async throws(APIError) -> Payout {
-        guard case .payout(let payout)? = try await record(.payout(PayoutID.named(text)))
+        guard let payout = try await ask(.payout(PayoutID.named(text)))
         else { throw .noSuch("payout", text, param: "payout", status: 404) }
         return payout
     }

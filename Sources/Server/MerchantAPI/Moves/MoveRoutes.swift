@@ -24,7 +24,7 @@ enum MoveRoutes {
     private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
         let owner = MerchantMode(merchant: call.caller.merchant, isLive: call.caller.isLive)
-        guard case .object(.move(let move)?) = try await call.reader.ask(.record(owner.moveID))
+        guard let move = try await call.reader.ask(.record(Move.self, owner.moveID.stem))
         else { return Answer(for: call.viewer) { $0.move(nil, isLive: owner.isLive) } }
         return Answer(for: call.viewer) { $0.record(.move(move)) }
     }

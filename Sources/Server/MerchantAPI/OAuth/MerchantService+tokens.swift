@@ -41,7 +41,7 @@ extension MerchantService {
     /// Asks the token's shard; nil once it is revoked.
     func holder(of token: AccessToken) async throws(APIError) -> Caller? {
         let handle = token.handle.bytes
-        guard case .key(let found?) = try await oauthRegistry.ask(.key(handle), of: token.owner),
+        guard let found = try await oauthRegistry.ask(.key(handle), of: token.owner),
             found.isLive == token.owner.isLive, token.scope.isWithin(found.access)
         else { return nil }
         var caller = Caller(

@@ -59,7 +59,6 @@ extension MerchantService {
             if status == 401 { headers.append(("WWW-Authenticate", #"Basic realm="Sunny""#)) }
             if status == 405 { headers.append(("Allow", endpoint.method)) }
         }
-        count("\(endpoint.method) \(endpoint.rawValue)", status: status)
         return APIResponse(status: status, headers: headers, body: body.withoutNulls.bytes)
     }
 

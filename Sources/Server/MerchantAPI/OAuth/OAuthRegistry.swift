@@ -46,17 +46,15 @@ package actor OAuthRegistry {
 
     /// Nil unless it is active.
     package func client(_ id: OAuthClientID) async throws(APIError) -> OAuthClient? {
-        let reply = try await ask(.record(id.record), of: id.owner)
-        guard case .object(.oauthClient(let client)?) = reply else { return nil }
-        return client.state == .active ? client : nil
+        let client = try await ask(.record(OAuthClient.self, id.record.stem), of: id.owner)
+        return client?.state == .active ? client : nil
     }
 
     func grant(to id: OAuthClientID, of merchant: MerchantID) async throws(APIError) -> OAuthGrant?
     {
         let owner = MerchantMode(merchant: merchant, isLive: id.owner.isLive)
-        let reply = try await ask(.record(id.grant(of: merchant)), of: owner)
-        guard case .object(.oauthGrant(let grant)?) = reply else { return nil }
-        return grant.client == id ? grant : nil
+        let grant = try await ask(.record(OAuthGrant.self, id.grant(of: merchant).stem), of: owner)
+        return grant?.client == id ? grant : nil
     }
 
     package func clients(of owner: MerchantMode) async throws(APIError) -> [OAuthClient] {
@@ -185,13 +183,14 @@ package actor OAuthRegistry {
         return client
     }
 
-    func ask(_ query: MerchantQuery, of owner: MerchantMode) async throws(APIError) -> QueryReply {
+    func ask<Reply>(_ query: ShardQuery<Reply>, of owner: MerchantMode) async throws(APIError)
+        -> Reply
+    {
         guard gateway.clusterVersion.supports(.oauth) else { throw .beingUpdated }
-        let reply = await gateway.answer(
+        let reply = await gateway.ask(
             query, by: MerchantAsker(merchant: owner.merchant, isLive: owner.isLive),
             deadline: loop.now + Self.patience)
-        if case .failure(let failure) = reply { throw APIError(failure, key: nil) }
-        return reply
+        do { return try reply.get() } catch { throw APIError(error, key: nil) }
     }
 
     private func all<Record: StoredRecord>(
@@ -202,7 +201,7 @@ package actor OAuthRegistry {
             let page = ObjectPage(
                 kind: .all(Record.kind), limit: 100,
                 cursor: found.last?.header.stem.map { .after($0) })
-            guard case .objects(let records, let hasMore) = try await ask(.objects(page), of: owner)
+            guard let (records, hasMore) = try await ask(.objects(page), of: owner)
             else { throw .unavailable }
             found += records.compactMap { Record(record: $0) }
             guard hasMore, !records.isEmpty else { return found }

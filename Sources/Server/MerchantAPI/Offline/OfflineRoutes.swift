@@ -86,7 +86,6 @@ extension MerchantReader {
         guard clusterVersion.supports(.deferredPayments) else {
             return OfflineStanding(OfflineTerms())
         }
-        guard case .offline(let standing) = try await ask(.offline) else { throw .unavailable }
-        return standing
+        return try await ask(.offline)
     }
 }

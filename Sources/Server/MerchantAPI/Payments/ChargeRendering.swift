@@ -287,3 +287,11 @@ extension CardholderAuthentication {
         }
     }
 }
+
+extension Payment {
+    /// The `receipt_url` of a charge: the same at every node, and in every event.
+    fileprivate func receiptURL(of attempt: Attempt) -> String? {
+        guard let origin = terms.details.receiptOrigin else { return nil }
+        return ReceiptAddress(attempt, of: self).map { origin + $0.path }
+    }
+}

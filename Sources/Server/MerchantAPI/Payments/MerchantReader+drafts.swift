@@ -20,8 +20,7 @@ extension MerchantReader {
         switch draft {
         case .createCharge(let terms, nil, let screening):
             guard let customer = terms.details.customer else { return }
-            guard case .object(.customer(let found)?) = try await ask(.customer(customer)),
-                let details = found.details
+            guard let details = try await ask(.customer(customer))?.details
             else { throw .noSuch("customer", "\(customer)", param: "customer", status: 400) }
             guard let method = details.defaultMethod else {
                 throw .card(

@@ -192,7 +192,7 @@ extension JSONWriter {
 
     /// The envelope of an error. Absent members are left out, as are objects that the viewer
     /// may not read.
-    mutating func error(_ error: APIError) {
+    package mutating func error(_ error: APIError) {
         declare(.envelope)
         failure("error") { writer in
             if let payment = error.payment, let request = error.request,
@@ -264,7 +264,7 @@ private func documentationAddress(code: String) -> String {
 
 extension Payment {
     /// The secret with which a browser acts on the payment.
-    var clientSecretText: String { "\(id)_secret_\(clientSecret)" }
+    package var clientSecretText: String { "\(id)_secret_\(clientSecret)" }
 
     /// The gateway's page for a payer who has to act.
     func payerPage(_ redirect: Redirect) -> String {
@@ -273,7 +273,7 @@ extension Payment {
     }
 
     /// That of the latest confirmation.
-    var latestPresence: ConfirmationContext? {
+    package var latestPresence: ConfirmationContext? {
         if case .requiresAction(let challenge) = status { return challenge.presence }
         return passedChallenge(of: nil)?.presence ?? attempts.last?.presence
     }

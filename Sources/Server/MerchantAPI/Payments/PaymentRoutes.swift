@@ -58,21 +58,15 @@ enum PaymentRoutes {
         }
         let page = try call.parameters.paymentPage()
         try call.parameters.finish()
-        switch try await call.reader.ask(.payments(page)) {
-        case .payments(let payments, let hasMore):
-            let whole = try await call.reader.bringReferences(of: payments, to: call.expansion)
-            return Answer(
-                for: call.viewer, list: payments, url: "/v1/payment_intents", hasMore: hasMore
-            ) {
-                writer, payment in
-                writer.payment(payment, whole["data"] ?? .none)
-            }
-        case .noSuchCursor(let id):
+        guard let (payments, hasMore) = try await call.reader.ask(.payments(page)) else {
             let param = page.isBefore ? "ending_before" : "starting_after"
-            throw .noSuch("payment_intent", id.description, param: param, status: 400)
-        default:
-            preconditionFailure("the gateway answered a list with something else")
+            let id = page.cursor?.position.description ?? ""
+            throw .noSuch("payment_intent", id, param: param, status: 400)
         }
+        let whole = try await call.reader.bringReferences(of: payments, to: call.expansion)
+        return Answer(
+            for: call.viewer, list: payments, url: "/v1/payment_intents", hasMore: hasMore
+        ) { $0.payment($1, whole["data"] ?? .none) }
     }
 }
 

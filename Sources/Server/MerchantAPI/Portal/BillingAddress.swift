@@ -1,13 +1,13 @@
-import Payments
+package import Payments
 import Primitives
 
 /// The address of a page of billing.
-enum BillingAddress: Sendable {
+package enum BillingAddress: Sendable {
     case invoice(InvoiceAddress)
     case portal(PortalAddress)
     case comeBack(ReturnAddress)
 
-    init?(_ path: String) {
+    package init?(_ path: String) {
         guard
             let found = InvoiceAddress(path).map(Self.invoice)
                 ?? PortalAddress(path).map(Self.portal) ?? ReturnAddress(path).map(Self.comeBack)
@@ -15,9 +15,9 @@ enum BillingAddress: Sendable {
         self = found
     }
 
-    var owner: MerchantMode { wayBack.owner }
+    package var owner: MerchantMode { wayBack.owner }
 
-    var path: String {
+    package var path: String {
         switch self {
         case .invoice(let address): address.path
         case .portal(let address): address.path
@@ -25,7 +25,7 @@ enum BillingAddress: Sendable {
         }
     }
 
-    var template: String {
+    package var template: String {
         switch self {
         case .invoice: InvoiceAddress.template
         case .portal: PortalAddress.template
@@ -33,7 +33,7 @@ enum BillingAddress: Sendable {
         }
     }
 
-    var wayBack: ReturnAddress {
+    package var wayBack: ReturnAddress {
         switch self {
         case .invoice(let address): ReturnAddress(.invoice(address.invoice), of: address.owner)
         case .portal(let address): ReturnAddress(.session(address.session), of: address.owner)
@@ -63,8 +63,8 @@ enum BillingAddress: Sendable {
 }
 
 /// `/pay/portal/test/acct_…/bps_…/SECRET`, and the pages below it.
-struct PortalAddress: Sendable {
-    enum Part: Hashable, Sendable {
+package struct PortalAddress: Sendable {
+    package enum Part: Hashable, Sendable {
         case home, card, details
         case cancel(SubscriptionID)
         case resume(SubscriptionID)
@@ -72,19 +72,19 @@ struct PortalAddress: Sendable {
         case confirm(SubscriptionID)
     }
 
-    let owner: MerchantMode
-    let session: PortalSessionID
-    let secret: String
-    var part = Part.home
+    package let owner: MerchantMode
+    package let session: PortalSessionID
+    package let secret: String
+    package var part = Part.home
 
     static let prefix = "/pay/portal/"
     static let template = prefix + ":mode/:account/:id/:secret"
 
-    init(_ session: PortalSession) {
+    package init(_ session: PortalSession) {
         (owner, self.session, secret) = (session.owner, session.id, session.secret)
     }
 
-    init?(_ path: String) {
+    package init?(_ path: String) {
         guard let (owner, parts) = BillingAddress.parts(of: path, after: Self.prefix),
             parts.count >= 2, let id = PortalSessionID(parts[0]),
             let secret = BillingAddress.secret(parts[1])
@@ -98,9 +98,9 @@ struct PortalAddress: Sendable {
         part = found
     }
 
-    var path: String { path(of: part) }
+    package var path: String { path(of: part) }
 
-    func path(of part: Part) -> String {
+    package func path(of part: Part) -> String {
         let rest =
             switch part {
             case .home: ""
@@ -118,24 +118,23 @@ struct PortalAddress: Sendable {
 /// `/pay/return/test/acct_…/in_…`, and the same with `bps_…`: the way back to a page from a bank, a
 /// processor or an invoice. An intent shows its return URL to keys that must not open the page, so
 /// this one has no secret. The browser keeps that in a cookie for this one path.
-struct ReturnAddress: Hashable, Sendable {
-    enum Subject: Hashable, Sendable {
+package struct ReturnAddress: Hashable, Sendable {
+    package enum Subject: Hashable, Sendable {
         case invoice(InvoiceID)
         case session(PortalSessionID)
     }
 
-    let subject: Subject
-    let owner: MerchantMode
+    package let subject: Subject
+    package let owner: MerchantMode
 
     static let prefix = "/pay/return/"
     static let template = prefix + ":mode/:account/:id"
-    private static let cookieName = "sunny_page="
 
-    init(_ subject: Subject, of owner: MerchantMode) {
+    package init(_ subject: Subject, of owner: MerchantMode) {
         (self.subject, self.owner) = (subject, owner)
     }
 
-    init?(_ path: String) {
+    package init?(_ path: String) {
         guard let (owner, parts) = BillingAddress.parts(of: path, after: Self.prefix),
             parts.count == 1,
             let subject = InvoiceID(parts[0]).map(Subject.invoice)
@@ -144,32 +143,12 @@ struct ReturnAddress: Hashable, Sendable {
         self.init(subject, of: owner)
     }
 
-    var path: String {
+    package var path: String {
         let id =
             switch subject {
             case .invoice(let id): id.description
             case .session(let id): id.description
             }
         return "\(BillingAddress.path(Self.prefix, owner))/\(id)"
-    }
-
-    /// The header that lets this address lead to a page, for as long as a portal session lasts.
-    func cookie(leadingTo page: String, isSecure: Bool) -> (String, String) {
-        let seconds = PortalSession.lifetimeMilliseconds / 1000
-        let rest = "Max-Age=\(seconds); HttpOnly; SameSite=Lax" + (isSecure ? "; Secure" : "")
-        return ("Set-Cookie", "\(Self.cookieName)\(page); Path=\(path); \(rest)")
-    }
-
-    /// The page in the request's cookie, if it is that of this address.
-    func page(in request: APIRequest) -> (BillingAddress, VisitQuery)? {
-        let cookies = (request.header("cookie") ?? "").split { $0 == ";" || $0 == " " || $0 == "," }
-        for cookie in cookies where cookie.hasPrefix(Self.cookieName) {
-            let halves = cookie.dropFirst(Self.cookieName.count).split(separator: "?")
-            guard let page = halves.first.flatMap({ BillingAddress(String($0)) }),
-                page.wayBack == self, page.path != path
-            else { continue }
-            return (page, VisitQuery(halves.dropFirst().joined()).lasting)
-        }
-        return nil
     }
 }

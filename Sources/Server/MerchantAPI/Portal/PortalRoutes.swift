@@ -43,7 +43,7 @@ enum PortalRoutes {
             let page = ObjectPage(
                 kind: asked.kind, limit: 100, cursor: cursor, createdFrom: asked.createdFrom,
                 createdThrough: asked.createdThrough)
-            guard case .objects(let records, let more) = try await call.reader.ask(.objects(page))
+            guard let (records, more) = try await call.reader.ask(.objects(page))
             else { throw .noSuchCursor(configurations.name, isBefore: asked.isBefore) }
             let wanted = records.filter { record in
                 guard let one = PortalConfiguration(record: record) else { return false }

@@ -94,7 +94,9 @@ extension APIError {
     init(_ refusal: PrivacyRefusal) {
         self =
             switch refusal {
-            case .noSuchObject(let object): .noSuch(object.kind, object.description)
+            case .noSuchObject(let id):
+                PersonalObject(id).map { .noSuch($0.kind, id) }
+                    ?? .noSuch("object", id, param: "objects", status: 400)
             case .wrongStatus:
                 .invalid(
                     "The status of this redaction job does not allow that. A job runs when it is "
@@ -118,26 +120,26 @@ extension APIError {
 /// One stored object of a person with its parts, as it is when the page is read.
 struct ExportItem {
     private let id: String
-    private let reply: QueryReply
+    private let found: FoundObject?
 
-    init(id: String, _ reply: QueryReply) { (self.id, self.reply) = (id, reply) }
+    init(id: String, _ found: FoundObject?) { (self.id, self.found) = (id, found) }
 
     func write(to writer: inout JSONWriter) {
         writer.member("id", id)
         writer.member("object", "privacy.export_item")
         writer.array("objects") { writer in
-            switch reply {
-            case .payment(let payment?): Self.write(payment, to: &writer)
-            case .paymentMethod(let method?):
+            switch found {
+            case .payment(let payment): Self.write(payment, to: &writer)
+            case .record(.method(let method)):
                 writer.element("\(method.id)", of: .paymentMethods) { $0.paymentMethod(method) }
                 guard method.mandate != nil else { return }
                 writer.element(method.id.mandateID, of: .paymentMethods) { $0.mandate(of: method) }
-            case .object(.portalSession(let session)?):
+            case .record(.portalSession(let session)):
                 // An export is passed on, and must not open the portal.
                 writer.element("\(session.id)", of: session.resource) {
                     $0.record(.portalSession(session.withoutSecrets))
                 }
-            case .object(let record?):
+            case .record(let record):
                 guard let object = record.apiObject, let id = object.shownID else { return }
                 writer.element(id, of: object.resource) { $0.record(record) }
                 if case .invoice(let invoice) = record, invoice.status != .deleted {
@@ -154,10 +156,7 @@ struct ExportItem {
                         $0.lineItem(place, of: session, .none)
                     }
                 }
-            case .events(let events, _):
-                for event in events {
-                    writer.element("\(event.id)", of: .events) { $0.event(event) }
-                }
+            case .event(let event): writer.element("\(event.id)", of: .events) { $0.event(event) }
             // It has been removed since.
             default: break
             }

@@ -157,9 +157,11 @@ enum PrivacyRoutes {
         let (places, hasMore) = try page(of: objects.count + events.count, prefix, &call.parameters)
         var items: [ExportItem] = []
         for place in places {
-            let query =
-                place < objects.count ? objects[place].query : .event(events[place - objects.count])
-            items.append(ExportItem(id: "\(prefix)\(place)", try await call.reader.ask(query)))
+            let reference: Reference =
+                place < objects.count
+                ? objects[place].reference : .event(events[place - objects.count])
+            let found = try await call.reader.ask(reference.query)
+            items.append(ExportItem(id: "\(prefix)\(place)", found))
         }
         return Answer(for: call.viewer, list: items, url: "\(job.url)/items", hasMore: hasMore) {
             $1.write(to: &$0)
@@ -183,12 +185,12 @@ enum PrivacyRoutes {
 }
 
 extension PersonalObject {
-    fileprivate var query: MerchantQuery {
+    fileprivate var reference: Reference {
         switch kind {
         case .payment, .charge: .payment(PaymentID(stem: stem))
-        case .record(.method): .paymentMethod(PaymentMethodID(stem: stem))
-        case .record(.session): .checkout(.record(.session(SessionID(stem: stem))))
-        case .record(.file): .money(.file(FileID(stem: stem)))
+        case .record(.method): .method(PaymentMethodID(stem: stem))
+        case .record(.session): .session(SessionID(stem: stem))
+        case .record(.file): .file(FileID(stem: stem))
         case .record(let kind): .record(RecordID(kind, stem))
         }
     }

@@ -46,7 +46,7 @@ struct PastCharges {
         for _ in 0..<Self.paymentCountMax / limit {
             let page = PaymentPage(
                 limit: limit, cursor: last.map { .after($0) }, createdFrom: since)
-            guard case .payments(let payments, let hasMore) = try await reader.ask(.payments(page))
+            guard let (payments, hasMore) = try await reader.ask(.payments(page))
             else { throw .noSuchCursor("payment_intent", isBefore: false) }
             let charges = try await charges(
                 payments.flatMap { payment in select(payment).map { (payment, $0) } })
@@ -96,7 +96,7 @@ extension MerchantReader {
         let ids = payments.compactMap(\.terms.details.customer).filter { seen.insert($0).inserted }
         var customers: [CustomerID: Customer] = [:]
         let replies = try await ask(inBatches: ids.map { .customer($0) })
-        for case .object(.customer(let customer)?) in replies { customers[customer.id] = customer }
+        for case let customer? in replies { customers[customer.id] = customer }
         return customers
     }
 
@@ -106,7 +106,7 @@ extension MerchantReader {
         for use in conditions.flatMap(\.lists) where lists[alias: use.alias] == nil {
             let page = ValueListPage(kind: .lists(alias: use.alias, containing: nil), limit: 1)
             let reply = try await ask(.lists(page), requiring: .valueLists)
-            guard case .objects(let found, _) = reply else { throw .unavailable }
+            guard let found = reply?.items else { throw .unavailable }
             lists += found.compactMap(ValueList.init(record:)).map(ListedValues.init)
         }
         for condition in conditions {
@@ -128,7 +128,7 @@ extension MerchantReader {
                 ValueListPage(
                     kind: .matches(in: list.id, Array(values[$0...].prefix(100))), limit: 100)
             }
-            for case .objects(let items, _) in try await ask(inBatches: pages.map { .lists($0) }) {
+            for case (let items, _)? in try await ask(inBatches: pages.map { .lists($0) }) {
                 for case .listItem(let item) in items { lists[place].put(item) }
             }
         }

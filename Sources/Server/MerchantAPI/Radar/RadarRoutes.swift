@@ -149,9 +149,7 @@ extension MerchantReader {
     func ruleBook() async throws(APIError) -> RuleBook? {
         let page = ObjectPage(
             kind: .all(.ruleBook), limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
-        guard case .objects(let records, _) = try await ask(.objects(page)) else {
-            throw .unavailable
-        }
+        guard let records = try await ask(.objects(page))?.items else { throw .unavailable }
         return records.first.flatMap(RuleBook.init(record:))
     }
 
@@ -167,13 +165,13 @@ extension MerchantReader {
     }
 
     /// The replies are in no order.
-    func ask(inBatches queries: [MerchantQuery]) async throws(APIError) -> [QueryReply] {
-        var replies: [QueryReply] = []
+    func ask<Reply>(inBatches queries: [ShardQuery<Reply>]) async throws(APIError) -> [Reply] {
+        var replies: [Reply] = []
         for start in stride(from: 0, to: queries.count, by: Self.askCountMax) {
             guard service.loop.now < deadline else { throw .unavailable }
             for reply in await ask(all: Array(queries[start...].prefix(Self.askCountMax))) {
-                if case .failure = reply { throw .unavailable }
-                replies.append(reply)
+                guard case .success(let value) = reply else { throw .unavailable }
+                replies.append(value)
             }
         }
         return replies

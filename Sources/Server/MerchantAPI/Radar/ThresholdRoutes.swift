@@ -41,9 +41,7 @@ enum ThresholdRoutes {
         try call.parameters.finish()
         let reader = call.reader
         let rules = try await reader.ruleBook()?.rules ?? []
-        guard case .report(.time(let now, _)) = try await reader.ask(.money(.time)) else {
-            throw .unavailable
-        }
+        let now = try await reader.ask(.time).now
         var preview = PolicyPreview(
             rules, thresholds,
             takesReported: reader.service.gateway.isOn(.reportedCards, call.caller.merchant))

@@ -59,8 +59,7 @@ extension MerchantReader {
         var shown = lists.map { ShownValueList(list: $0) }
         let pages = lists.map { ValueListPage(kind: .items(of: $0.id, including: nil), limit: 10) }
         for reply in try await ask(inBatches: pages.map { .lists($0) }) {
-            guard case .objects(let items, let hasMore) = reply,
-                case .listItem(let first)? = items.first,
+            guard let (items, hasMore) = reply, case .listItem(let first)? = items.first,
                 let place = lists.firstIndex(where: { $0.id == first.list })
             else { continue }
             (shown[place].items, shown[place].hasMore) = (items, hasMore)

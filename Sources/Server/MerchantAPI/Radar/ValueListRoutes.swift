@@ -158,8 +158,7 @@ enum ValueListRoutes {
             IdentifierStem(prefix: resource.prefix, $0)
         }
         try call.parameters.finish()
-        guard case .objects(let records, let hasMore) = try await call.reader.ask(.lists(page))
-        else {
+        guard let (records, hasMore) = try await call.reader.ask(.lists(page)) else {
             throw page.cursor == nil
                 ? APIError(.noSuchParent) : .noSuchCursor(resource.name, isBefore: page.isBefore)
         }

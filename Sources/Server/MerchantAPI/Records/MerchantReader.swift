@@ -1,11 +1,11 @@
 import Environment
-import Payments
-import Primitives
+package import Payments
+package import Primitives
 import Requests
 import Synchronization
 
 /// Reads one caller's objects from their shard, until the deadline of its request. Loop only.
-struct MerchantReader: Sendable {
+package struct MerchantReader: Sendable {
     let service: MerchantService
     let caller: Caller
     let deadline: MonotonicInstant
@@ -18,17 +18,17 @@ struct MerchantReader: Sendable {
     }
 
     var viewer: Viewer { caller.viewer }
-    var clusterVersion: ClusterVersion { service.gateway.clusterVersion }
+    package var clusterVersion: ClusterVersion { service.gateway.clusterVersion }
 
-    func ask(_ query: MerchantQuery) async throws(APIError) -> QueryReply {
+    package func ask<Reply>(_ query: ShardQuery<Reply>) async throws(APIError) -> Reply {
         guard service.loop.now < deadline else { throw .unavailable }
-        let reply = await service.gateway.answer(
-            query, by: caller.asker(in: clusterVersion), deadline: deadline)
-        if case .failure(let failure) = reply {
-            throw await service.error(failure, of: caller, key: nil)
+        let asker = caller.asker(in: clusterVersion)
+        switch await service.gateway.ask(query, by: asker, deadline: deadline) {
+        case .failure(let failure): throw await service.error(failure, of: caller, key: nil)
+        case .success(let reply):
+            keyCheck?.isDone.store(true, ordering: .relaxed)
+            return reply
         }
-        keyCheck?.isDone.store(true, ordering: .relaxed)
-        return reply
     }
 
     /// Refuses an ended key after a handler that has asked nothing: the node's cache and its file
@@ -37,41 +37,39 @@ struct MerchantReader: Sendable {
     func confirmKey() async throws(APIError) {
         let asker = caller.asker(in: clusterVersion)
         guard keyCheck?.isDone.load(ordering: .relaxed) == false, asker.keyDigest != nil,
-            case .failure(.keyEnded) = await service.gateway.answer(
+            case .failure(.keyEnded) = await service.gateway.ask(
                 .account, by: asker, deadline: deadline)
         else { return }
         throw await service.error(.keyEnded, of: caller, key: nil)
     }
 
     /// Sends a query that older nodes cannot read.
-    func ask(
-        _ query: MerchantQuery, requiring feature: ClusterFeature
-    ) async throws(APIError) -> QueryReply {
+    package func ask<Reply>(
+        _ query: ShardQuery<Reply>, requiring feature: ClusterFeature
+    ) async throws(APIError) -> Reply {
         guard clusterVersion.supports(feature) else { throw .beingUpdated }
         return try await ask(query)
     }
 
     /// Sends queries concurrently. The replies are in the order of their arrival.
-    func ask(all queries: [MerchantQuery]) async -> [QueryReply] {
-        await ObjectFetch(loop: service.loop, gateway: service.gateway).run(
+    package func ask<Reply>(all queries: [ShardQuery<Reply>]) async -> [Result<
+        Reply, GatewayFailure
+    >] {
+        await ObjectFetch<Reply>(loop: service.loop, gateway: service.gateway).run(
             queries, by: caller.asker(in: clusterVersion), deadline: deadline)
     }
 
-    func payment(_ id: PaymentID) async throws(APIError) -> Payment? {
-        guard case .payment(let payment) = try await ask(.payment(id)) else {
-            preconditionFailure("the gateway answered a question about \(id) with something else")
-        }
-        return payment
+    package func payment(_ id: PaymentID) async throws(APIError) -> Payment? {
+        try await ask(.payment(id))
     }
 
     func parts(
         _ page: PartPage, _ kind: String
     ) async throws(APIError) -> ([PaymentPart], hasMore: Bool) {
-        switch try await ask(.parts(page), requiring: .records) {
-        case .parts(let parts, let hasMore): return (parts, hasMore)
-        case .noSuchObject: throw .noSuchCursor(kind, isBefore: page.isBefore)
-        default: throw .unavailable
+        guard let (parts, hasMore) = try await ask(.parts(page), requiring: .records) else {
+            throw .noSuchCursor(kind, isBefore: page.isBefore)
         }
+        return (parts, hasMore)
     }
 
     func answer(
@@ -94,24 +92,21 @@ struct MerchantReader: Sendable {
         _ page: ObjectPage, url: String, _ kind: String,
         _ expansion: Expansion = .none
     ) async throws(APIError) -> Answer {
-        switch try await ask(.objects(page), requiring: .records) {
-        case .objects(let records, let hasMore):
-            return try await answer(listing: records, url: url, hasMore: hasMore, expansion)
-        case .noSuchObject:
+        guard let (records, hasMore) = try await ask(.objects(page), requiring: .records) else {
             throw .noSuchCursor(kind, isBefore: page.isBefore)
-        default: throw .unavailable
         }
+        return try await answer(listing: records, url: url, hasMore: hasMore, expansion)
     }
 }
 
 /// Fetches several objects concurrently: a page has up to a hundred payments, and their shard may
 /// be far away.
-private actor ObjectFetch: LoopActor {
+private actor ObjectFetch<Reply: Sendable>: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
     private let gateway: any MerchantGateway
-    private var replies: [QueryReply] = []
+    private var replies: [Result<Reply, GatewayFailure>] = []
 
     init(loop: any NodeLoop, gateway: any MerchantGateway) {
         self.loop = loop
@@ -120,12 +115,12 @@ private actor ObjectFetch: LoopActor {
 
     /// The replies, in the order of their arrival.
     func run(
-        _ queries: [MerchantQuery], by asker: MerchantAsker, deadline: MonotonicInstant
-    ) async -> [QueryReply] {
+        _ queries: [ShardQuery<Reply>], by asker: MerchantAsker, deadline: MonotonicInstant
+    ) async -> [Result<Reply, GatewayFailure>] {
         await loop.suspend { resumption in
             for query in queries {
                 loop.spawn {
-                    let reply = await gateway.answer(query, by: asker, deadline: deadline)
+                    let reply = await gateway.ask(query, by: asker, deadline: deadline)
                     replies.append(reply)
                     if replies.count == queries.count { resumption.resume() }
                 }

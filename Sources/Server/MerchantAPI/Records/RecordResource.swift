@@ -26,11 +26,9 @@ struct RecordResource: Sendable {
 
     /// The record that the call's address names.
     func record(of call: APICall) async throws(APIError) -> MerchantRecord {
-        let query = MerchantQuery.record(RecordID(kind, try stem(call.id)))
-        let reply = try await call.reader.ask(query, requiring: kind.schema.feature)
-        guard case .object(let record?) = reply, showsDeleted || !record.isDeleted else {
-            throw missing(call.id)
-        }
+        let id = RecordID(kind, try stem(call.id))
+        let record = try await call.reader.ask(.record(id), requiring: kind.schema.feature)
+        guard let record, showsDeleted || !record.isDeleted else { throw missing(call.id) }
         return record
     }
 

@@ -10,22 +10,39 @@ enum Reference: Hashable {
     case payment(PaymentID)
     case method(PaymentMethodID)
     case link(PaymentLinkID)
+    case session(SessionID)
     case file(FileID)
+    case event(UInt64)
     /// Of a kind with a `RecordResource`.
     case record(RecordID)
 
     static func customer(_ id: CustomerID) -> Self { .record(RecordID(.customer, id.stem)) }
     static func setup(_ id: SetupIntentID) -> Self { .record(RecordID(.setupIntent, id.stem)) }
 
-    var query: MerchantQuery {
+    var query: ShardQuery<FoundObject?> {
         switch self {
-        case .payment(let id): .payment(id)
-        case .method(let id): .paymentMethod(id)
-        case .link(let id): .checkout(.record(.link(id)))
-        case .file(let id): .money(.file(id))
-        case .record(let id): .record(id)
+        case .payment(let id): Self.found(.payment(id)) { .payment($0) }
+        case .method(let id): Self.found(.paymentMethod(id)) { .record(.method($0)) }
+        case .link(let id): Self.found(.checkout(.link(id))) { .record(.checkout($0)) }
+        case .session(let id): Self.found(.checkout(.session(id))) { .record(.checkout($0)) }
+        case .file(let id): Self.found(.file(id)) { .record(.money(.file($0))) }
+        case .event(let number): Self.found(.event(number)) { .event($0) }
+        case .record(let id): Self.found(.record(id)) { .record($0) }
         }
     }
+
+    private static func found<Object: Sendable>(
+        _ query: ShardQuery<Object?>, as wrap: @escaping @Sendable (Object) -> FoundObject
+    ) -> ShardQuery<FoundObject?> {
+        query.map { $0.map(wrap) }
+    }
+}
+
+/// The object of a reference.
+indirect enum FoundObject: Sendable {
+    case payment(Payment)
+    case record(MerchantRecord)
+    case event(MerchantEvent)
 }
 
 extension MerchantReader {
@@ -58,8 +75,8 @@ extension MerchantReader {
             wanted = []
             for reply in replies {
                 // Without an object the same request would read differently the next time.
-                guard let references = whole.take(reply) else { throw .unavailable }
-                wanted += references
+                guard case .success(let found) = reply else { throw .unavailable }
+                wanted += whole.take(found)
             }
         }
         // In the order of their stems, so that a simulation repeats itself.
@@ -69,24 +86,22 @@ extension MerchantReader {
             .filter { asked.insert($0).inserted }
         guard !parts.isEmpty else { return whole }
         // A failure here must not hide the outcome of a command.
-        for reply in await ask(all: parts.map(\.query)) { _ = whole.take(reply) }
+        for case .success(let found) in await ask(all: parts.map(\.query)) { _ = whole.take(found) }
         return whole
     }
 }
 
 extension Expansion {
-    /// Keeps the object of a reply, if it has one, and returns its references. Nil for a failure.
-    fileprivate mutating func take(_ reply: QueryReply) -> [Reference]? {
-        switch reply {
-        case .payment(let payment?):
+    /// Keeps an object, and returns its references.
+    fileprivate mutating func take(_ found: FoundObject?) -> [Reference] {
+        switch found {
+        case .payment(let payment):
             objects.payments[payment.id] = payment
             return references(of: payment)
-        case .paymentMethod(let method?): return take(.object(.method(method)))
-        case .object(let record?):
+        case .record(let record):
             if let stem = record.stem { objects.records[stem] = record }
             return references(of: record)
-        case .payment(nil), .paymentMethod(nil), .object(nil): return []
-        default: return nil
+        case .event, nil: return []
         }
     }
 

@@ -22,8 +22,7 @@ package actor ReportDownload: BodyParts {
     /// The run whose result a call names; nil for any other file.
     static func run(of call: APICall) async throws(APIError) -> ReportRun? {
         guard call.reader.clusterVersion.supports(.reports), let id = FileID(call.id),
-            case .object(.money(.report(let run))?) = try await call.reader.ask(
-                .record(RecordID(.reportRun, id.stem)))
+            let run = try await call.reader.ask(.record(ReportRun.self, id.stem))
         else { return nil }
         try call.viewer.require([.reportRuns], for: "The file of a report")
         guard run.byteCount != nil else { throw removed }
@@ -44,10 +43,8 @@ package actor ReportDownload: BodyParts {
     package func part(at offset: Int) async throws(APIError) -> [UInt8] {
         let reader = MerchantReader(
             service: service, caller: caller, deadline: service.loop.now + service.limits.deadline)
-        let query = MoneyQuery.contents(file, piece: offset / EvidenceFile.pieceByteCount)
-        guard case .contents(let bytes) = try await reader.ask(.money(query)), !bytes.isEmpty else {
-            throw Self.removed
-        }
+        let query = ShardQuery.contents(file, piece: offset / EvidenceFile.pieceByteCount)
+        guard let bytes = try await reader.ask(query), !bytes.isEmpty else { throw Self.removed }
         return bytes
     }
 

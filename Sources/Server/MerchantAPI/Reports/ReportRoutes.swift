@@ -136,9 +136,7 @@ enum ReportRoutes {
     private static func span(_ reader: MerchantReader) async throws(APIError) -> (
         start: Int64, now: Timestamp
     ) {
-        guard case .report(.time(let now, let removed)) = try await reader.ask(.money(.time)) else {
-            throw .unavailable
-        }
+        let (now, removed) = try await reader.ask(.time)
         return (removed.map { $0.seconds + 1 } ?? 0, now)
     }
 }

@@ -6,8 +6,7 @@ import Requests
 enum SearchResults {
     static func payments(_ call: inout APICall) async throws(APIError) -> Answer {
         let page = try await call.parameters.searchPage(.payments, "pi_", by: call.reader)
-        guard case .payments(let payments, let hasMore) = try await call.reader.search(page)
-        else { throw .unavailable }
+        let (payments, hasMore) = try await call.reader.search(page) { .payments(matching: $0) }
         let whole = try await call.reader.bringReferences(of: payments, to: call.expansion)
         let next = hasMore ? payments.last?.id.description : nil
         let total = try await call.reader.totalCount(of: page, call.expansion)
@@ -22,9 +21,7 @@ enum SearchResults {
 
     static func charges(_ call: inout APICall) async throws(APIError) -> Answer {
         let page = try await call.parameters.searchPage(.charges, "ch_", by: call.reader)
-        guard case .parts(let parts, let hasMore) = try await call.reader.search(page) else {
-            throw .unavailable
-        }
+        let (parts, hasMore) = try await call.reader.search(page) { .charges(matching: $0) }
         let whole = try await call.reader.bringReferences(
             of: parts.map(\.payment), to: call.expansion)
         let next = hasMore ? parts.last.map { $0.payment.chargeID($0.charge) } : nil
@@ -64,8 +61,7 @@ enum SearchResults {
         _ kind: SearchPage.Kind, _ resource: RecordResource, _ call: inout APICall
     ) async throws(APIError) -> Answer {
         let page = try await call.parameters.searchPage(kind, resource.prefix, by: call.reader)
-        guard case .objects(let records, let hasMore) = try await call.reader.search(page)
-        else { throw .unavailable }
+        let (records, hasMore) = try await call.reader.search(page) { .records(matching: $0) }
         let whole = try await call.reader.bringReferences(
             of: records, to: call.expansion["data"] ?? .none)
         let next = hasMore ? records.last?.stem?.text(prefix: resource.prefix) : nil
@@ -93,28 +89,16 @@ extension MerchantReader {
         var cursor: SearchPage.Cursor?
         repeat {
             let next = SearchPage(kind: page.kind, query: page.query, limit: 100, cursor: cursor)
-            let found: [SearchPage.Cursor]
-            let hasMore: Bool
-            switch try await search(next) {
-            case .payments(let payments, let more):
-                (found, hasMore) = (payments.map { .init(stem: $0.id.stem) }, more)
-            case .parts(let parts, let more):
-                found = parts.map { .init(stem: $0.payment.id.stem, number: $0.number) }
-                hasMore = more
-            case .objects(let records, let more):
-                found = records.compactMap(\.stem).map { .init(stem: $0) }
-                hasMore = more
-            default: throw .unavailable
-            }
+            let (found, hasMore) = try await search(next) { .positions(matching: $0) }
             count += found.count
             cursor = hasMore ? found.last : nil
         } while cursor != nil && count < Self.totalCountMax
         return min(count, Self.totalCountMax)
     }
 
-    fileprivate func search(
-        _ page: SearchPage
-    ) async throws(APIError) -> QueryReply {
+    fileprivate func search<Item: Sendable>(
+        _ page: SearchPage, for query: (SearchPage) -> ShardQuery<Listed<Item>?>
+    ) async throws(APIError) -> Listed<Item> {
         guard clusterVersion.supports(.furtherSearchFields) || !page.query.usesFurtherFields
         else {
             throw .beingUpdated
@@ -124,8 +108,7 @@ extension MerchantReader {
             // Matches would tell a viewer what it may not read.
             try viewer.require([.customers, .checkoutSessions], for: "A search by text")
         }
-        let reply = try await ask(.search(page), requiring: .records)
-        if case .noSuchObject = reply {
+        guard let reply = try await ask(query(page), requiring: .records) else {
             throw .invalid("Invalid page: it is no longer there.", param: "page")
         }
         return reply

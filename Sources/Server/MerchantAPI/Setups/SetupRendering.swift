@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 extension JSONWriter {
@@ -134,7 +134,7 @@ extension JSONWriter {
 }
 
 extension SetupIntent {
-    var clientSecretText: String { "\(facts.id)_secret_\(facts.clientSecret)" }
+    package var clientSecretText: String { "\(facts.id)_secret_\(facts.clientSecret)" }
 
     /// The bank account that it has set up.
     fileprivate var account: PaymentMethodID? {

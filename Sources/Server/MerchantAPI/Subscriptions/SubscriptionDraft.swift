@@ -163,7 +163,7 @@ struct TestCardName: Sendable {
         of customer: CustomerID, _ reader: MerchantReader
     ) async throws(APIError) -> PaymentMethodID {
         let page = ObjectPage(kind: .methods(of: customer), limit: 100)
-        if case .objects(let records, _) = try await reader.ask(.objects(page)) {
+        if let records = try await reader.ask(.objects(page))?.items {
             for method in records.compactMap({ PaymentMethod(record: $0) }) {
                 let card = method.instrument.card
                 if card?.brand == brand, card?.lastFour == lastFour { return method.id }
@@ -185,15 +185,13 @@ extension MerchantReader {
     }
 
     func findSubscription(_ id: SubscriptionID) async throws(APIError) -> Subscription? {
-        let reply = try await ask(Reference.subscription(id).query, requiring: .billing)
-        guard case .object(let record?) = reply, !record.isDeleted else { return nil }
-        return Subscription(record: record)
+        let found = try await ask(.record(Subscription.self, id.stem), requiring: .billing)
+        return found?.header.isDeleted == false ? found : nil
     }
 
     /// The discount of the customer in an address.
     func discount(of id: CustomerID) async throws(APIError) -> Discount {
-        guard case .object(.customer(let found)?) = try await ask(.customer(id)),
-            let details = found.details
+        guard let details = try await ask(.customer(id))?.details
         else { throw CustomerRoutes.resource.missing(id.description) }
         guard let discount = details.billing.discount else {
             throw .noDiscount("customer", "\(id)")

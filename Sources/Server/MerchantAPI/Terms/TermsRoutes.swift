@@ -68,18 +68,15 @@ enum TermsRoutes {
 
     private static func retrieveCoupon(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
-        guard case .object(let record?) = try await call.reader.ask(.billing(.coupon(id: call.id))),
-            !record.isDeleted
+        guard let coupon = try await call.reader.ask(.coupon(id: call.id)), !coupon.header.isDeleted
         else { throw coupons.missing(call.id) }
-        return try await call.reader.answer(showing: record, call.expansion)
+        return try await call.reader.answer(showing: .coupon(coupon), call.expansion)
     }
 
     private static func retrieveSettings(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
-        guard case .object(let record?) = try await call.reader.ask(.billing(.settings)) else {
-            throw .unavailable
-        }
-        return try await call.reader.answer(showing: record, call.expansion)
+        let settings = try await call.reader.ask(.billingSettings)
+        return try await call.reader.answer(showing: .billingSettings(settings), call.expansion)
     }
 
     private static func listCoupons(_ call: inout APICall) async throws(APIError) -> Answer {
@@ -119,13 +116,11 @@ enum TermsRoutes {
             $0.hasPrefix(resource.prefix) ? ProductID($0)?.description : nil
         }
         try call.parameters.finish()
-        switch try await call.reader.ask(.billing(.list(page))) {
-        case .objects(let records, let hasMore):
-            return try await call.reader.answer(
-                listing: records, url: resource.url, hasMore: hasMore, call.expansion)
-        case .noSuchObject: throw .noSuchCursor(resource.name, isBefore: page.isBefore)
-        default: throw .unavailable
+        guard let (records, hasMore) = try await call.reader.ask(.billing(page)) else {
+            throw .noSuchCursor(resource.name, isBefore: page.isBefore)
         }
+        return try await call.reader.answer(
+            listing: records, url: resource.url, hasMore: hasMore, call.expansion)
     }
 }
 

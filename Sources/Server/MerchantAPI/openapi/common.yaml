@@ -40,7 +40,7 @@ x-tagGroups:
     tags: [Reviews, Rules, Value lists, Early fraud warnings]
   - name: Account
     tags: [Accounts, Events, Webhook endpoints, Publishable keys, Method configurations,
-      Offline settings, Devices, Redaction jobs, Privacy exports, Moves]
+      Offline settings, Devices, Redaction jobs, Privacy exports, Moves, Restore notices]
   - name: Compatibility
     tags: [Legacy routes]
 

@@ -172,6 +172,7 @@ components:
                 - $ref: "#/components/schemas/RedactionJob"
                 - $ref: "#/components/schemas/Device"
                 - $ref: "#/components/schemas/DeviceSale"
+                - $ref: "#/components/schemas/RestoreNotice"
                 - $ref: "#/components/schemas/ReportRun"
                 - $ref: "#/components/schemas/Session"
                 - $ref: "#/components/schemas/PaymentLink"
@@ -235,7 +236,8 @@ components:
             privacy.redaction_job.ready, privacy.redaction_job.succeeded, device.created,
             device.gap_detected, device.revoked, device.sale.conflicted, device.sale.refused,
             privacy.redaction_job.validation_error, reporting.report_run.failed,
-            reporting.report_run.succeeded, review.closed, payout.reconciliation_completed]
+            reporting.report_run.succeeded, review.closed, payout.reconciliation_completed,
+            restore_notice.created]
 
     EventList:
       type: object

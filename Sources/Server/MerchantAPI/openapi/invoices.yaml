@@ -966,7 +966,7 @@ components:
           additionalProperties: false
           required: [reason]
           properties:
-            reason: {type: string, enum: [may_be_charged]}
+            reason: {type: string, enum: [may_be_charged, may_be_canceled]}
         collection_method: {type: string, enum: [charge_automatically]}
         confirmation_secret:
           description: From `basil` on, when expanded. Null for a caller that may not confirm.

@@ -1,4 +1,5 @@
 import Environment
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -10,45 +11,6 @@ import Requests
 //           ─▶ the payment goes on, and the browser goes to the shop's return_url
 //
 // The address has the payment's client secret, which its merchant gives to the cardholder alone.
-
-/// `/3ds/acct_…/pi_…_secret_…`, and the same with `seti_…`.
-struct ChallengeAddress {
-    enum Subject {
-        case payment(PaymentID)
-        case setup(SetupIntentID)
-
-        init?(clientSecret: Substring) {
-            let id = clientSecret.split(separator: "_").prefix(2).joined(separator: "_")
-            guard let found = PaymentID(id).map(Self.payment) ?? SetupIntentID(id).map(Self.setup)
-            else { return nil }
-            self = found
-        }
-    }
-
-    let merchant: MerchantID
-    let subject: Subject
-    let clientSecret: String
-
-    static let template = "/3ds/:account/:client_secret"
-
-    static func path(of payment: Payment) -> String {
-        "/3ds/\(payment.merchant)/\(payment.clientSecretText)"
-    }
-
-    static func path(of intent: SetupIntent) -> String {
-        "/3ds/\(intent.facts.merchant)/\(intent.clientSecretText)"
-    }
-
-    init?(_ path: String) {
-        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-        guard parts.count == 4, parts[0].isEmpty, parts[1] == "3ds",
-            let merchant = MerchantID(parts[2]), let subject = Subject(clientSecret: parts[3])
-        else { return nil }
-        self.subject = subject
-        self.merchant = merchant
-        clientSecret = String(parts[3])
-    }
-}
 
 /// What the page asks about.
 private enum Challenged {
@@ -99,23 +61,25 @@ private enum Challenged {
     }
 }
 
-extension MerchantService {
-    func show(
-        _ address: ChallengeAddress, _ request: APIRequest, _ deadline: MonotonicInstant
-    ) async -> APIResponse {
-        let asker = MerchantAsker(merchant: address.merchant, isLive: false)
-        let query: MerchantQuery =
-            switch address.subject {
-            case .payment(let id): .payment(id)
-            case .setup(let id): .setupIntent(id)
-            }
-        let found: Challenged?
-        switch await gateway.answer(query, by: asker, deadline: deadline) {
-        case .payment(let payment): found = payment.map { .payment($0) }
-        case .object(.setupIntent(let intent)?): found = .setup(intent)
-        case .object: found = nil
-        default: return .busyPage
+struct ChallengePage: PageHandler {
+    let context: PageContext
+
+    static func route(_ request: APIRequest) -> Page? {
+        guard let address = ChallengeAddress(request.path) else { return nil }
+        return Page("\(request.shownMethod) \(ChallengeAddress.template)", .exempt) {
+            await Self(context: $0).show(address)
         }
+    }
+
+    private func show(_ address: ChallengeAddress) async -> APIResponse {
+        let asker = MerchantAsker(merchant: address.merchant, isLive: false)
+        let query: ShardQuery<Challenged?> =
+            switch address.subject {
+            case .payment(let id): ShardQuery.payment(id).map { $0.map { .payment($0) } }
+            case .setup(let id): ShardQuery.setupIntent(id).map { $0.map { .setup($0) } }
+            }
+        guard case .success(let found) = await gateway.ask(query, by: asker, deadline: deadline)
+        else { return .busyPage }
         guard let found, found.clientSecret.isEqualInConstantTime(to: address.clientSecret)
         else { return .missingPage }
         let framing = ChallengeFraming(request, found.redirect)
@@ -124,12 +88,9 @@ extension MerchantService {
         }
         guard request.method == "POST" else { return .question(about: found, challenge, framing) }
         let approves = request.body.read { $0.elementsEqual("answer=approve".utf8) }
-        let answer = await gateway.perform(
-            MerchantRequest(
-                merchant: address.merchant, isLive: false,
-                requestID: "req_" + Base62.random(14, from: random),
-                claim: .minted(from: random),
-                command: found.command(challenge, approves ? proof() : nil), deadline: deadline))
+        let answer = await context.perform(
+            found.command(challenge, approves ? proof() : nil),
+            of: MerchantMode(merchant: address.merchant, isLive: false))
         switch answer {
         case .failure: return .busyPage
         case .outcome(.payment(let after), _), .outcome(.declined(let after, _), _),

@@ -1,4 +1,5 @@
 import Environment
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -12,17 +13,6 @@ import WebWire
 //   ─▶ /processor_return/… ─▶ the shard asks the processor ─▶ the shop's return_url
 //
 // A browser's result decides nothing: only the processor's own answer does.
-
-/// The page to which a processor sends the browser back, as a listener sees it.
-package enum ProcessorReturn {
-    /// Adyen's results have up to 20,000 characters of Base64, of which a query escapes a few. They
-    /// go to the shard's leader and on to the processor.
-    package static let resultByteCountMax = 28 << 10
-
-    package static func hasTarget(_ target: String) -> Bool {
-        target.hasPrefix(ProcessorStep.comeBack.prefix)
-    }
-}
 
 /// An address that `ProcessorStep.path` has made.
 struct ProcessorAddress {
@@ -52,30 +42,33 @@ struct ProcessorAddress {
     }
 }
 
-extension MerchantService {
-    func show(
-        _ address: ProcessorAddress, _ request: APIRequest, _ deadline: MonotonicInstant
-    ) async -> APIResponse {
-        guard visitsInFlight < limits.requestsInFlightMax else { return .busyPage }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
-        switch address.subject {
-        case .payment(let id): return await show(id, at: address, request, deadline)
-        case .setup(let id): return await show(id, at: address, request, deadline)
+struct ProcessorPages: PageHandler {
+    let context: PageContext
+
+    static func route(_ request: APIRequest) -> Page? {
+        guard let address = ProcessorAddress(request.path) else { return nil }
+        return Page("\(request.shownMethod) \(address.template)", .exempt) {
+            await Self(context: $0).show(address)
         }
     }
 
-    private func show(
-        _ id: SetupIntentID, at address: ProcessorAddress, _ request: APIRequest,
-        _ deadline: MonotonicInstant
-    ) async -> APIResponse {
+    private func show(_ address: ProcessorAddress) async -> APIResponse {
+        guard context.visits.begin() else { return .busyPage }
+        defer { context.visits.end() }
+        switch address.subject {
+        case .payment(let id): return await show(id, at: address)
+        case .setup(let id): return await show(id, at: address)
+        }
+    }
+
+    private func show(_ id: SetupIntentID, at address: ProcessorAddress) async -> APIResponse {
         let owner = address.owner
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
         guard
-            case .object(let found) = await gateway.answer(
+            case .success(let found) = await gateway.ask(
                 .setupIntent(id), by: asker, deadline: deadline)
         else { return .busyPage }
-        guard case .setupIntent(let intent)? = found, address.image == nil,
+        guard let intent = found, address.image == nil,
             intent.clientSecretText.isEqualInConstantTime(to: address.clientSecret)
         else { return .missingPage }
         let framing = ChallengeFraming(request, intent.redirect)
@@ -84,7 +77,7 @@ extension MerchantService {
         }
         guard address.step == .comeBack else { return .leaving(for: action, request, framing) }
         let order = SetupOrder(.resume(id, result: request.processorResult))
-        switch await send(.object(.setUp(order)), of: owner, deadline) {
+        switch await context.perform(.object(.setUp(order)), of: owner) {
         case .failure: return .busyPage
         case .outcome(.record(.setupIntent(let after)), _):
             return ShopReturn(after).response(intent.redirect, framing)
@@ -92,14 +85,11 @@ extension MerchantService {
         }
     }
 
-    private func show(
-        _ id: PaymentID, at address: ProcessorAddress, _ request: APIRequest,
-        _ deadline: MonotonicInstant
-    ) async -> APIResponse {
+    private func show(_ id: PaymentID, at address: ProcessorAddress) async -> APIResponse {
         let owner = address.owner
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
         guard
-            case .payment(let found) = await gateway.answer(
+            case .success(let found) = await gateway.ask(
                 .payment(id), by: asker, deadline: deadline)
         else { return .busyPage }
         guard let payment = found,
@@ -110,10 +100,10 @@ extension MerchantService {
         let instructions = InstructionsPage(payment: payment, request: request, framing: framing)
         if let image = address.image { return instructions.response(image) }
         if address.step == .leave,
-            let attempt = PayerAttempt(of: payment, at: gateway.agreedTime ?? loop.wallTime),
+            let attempt = PayerAttempt(of: payment, at: context.now),
             let page = instructions.response(about: attempt)
         {
-            await askProcessor(about: attempt, of: payment.id, owner, on: request)
+            await askProcessor(about: attempt, of: payment.id, owner)
             return page
         }
         guard let action = payment.accepted?.acceptance.action else {
@@ -133,8 +123,7 @@ extension MerchantService {
     /// A payer who reloads a waiting page may have paid while the processor's notice was lost. The
     /// next load shows the answer.
     func askProcessor(
-        about attempt: PayerAttempt?, of payment: PaymentID, _ owner: MerchantMode,
-        on request: APIRequest
+        about attempt: PayerAttempt?, of payment: PaymentID, _ owner: MerchantMode
     ) async {
         guard let attempt, attempt.acceptance != nil, !attempt.isDebit,
             request.header("cache-control") != nil
@@ -146,17 +135,8 @@ extension MerchantService {
         _ result: String, to payment: PaymentID, of owner: MerchantMode,
         _ deadline: MonotonicInstant
     ) async -> CommandReply {
-        await send(.returnFromProcessor(payment, result: result), of: owner, deadline)
-    }
-
-    private func send(
-        _ command: MerchantCommand, of owner: MerchantMode, _ deadline: MonotonicInstant
-    ) async -> CommandReply {
-        await gateway.perform(
-            MerchantRequest(
-                merchant: owner.merchant, isLive: owner.isLive,
-                requestID: "req_" + Base62.random(14, from: random), claim: .minted(from: random),
-                command: command, deadline: deadline))
+        await context.perform(
+            .returnFromProcessor(payment, result: result), of: owner, until: deadline)
     }
 }
 
@@ -178,9 +158,7 @@ extension APIResponse {
     fileprivate static func leaving(
         for action: CustomerAction, _ request: APIRequest, _ framing: ChallengeFraming
     ) -> Self {
-        let locale = PageLocale(
-            chosen: PaymentPageQuery(request.query).locale,
-            accepted: request.header("accept-language") ?? "")
+        let locale = PageLocale(chosen: PaymentPageQuery(request.query).locale, request)
         let texts = locale.texts
         guard let form = action.form else {
             return page(

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import WebAssets
@@ -64,13 +65,6 @@ extension Refusal.StatusName {
         case .processing, .requiresAction: "pending"
         case .requiresPaymentMethod, .requiresConfirmation, .canceled: "failed"
         }
-    }
-}
-
-extension String {
-    func isEqualInConstantTime(to other: String) -> Bool {
-        guard utf8.count == other.utf8.count else { return false }
-        return zip(utf8, other.utf8).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0
     }
 }
 

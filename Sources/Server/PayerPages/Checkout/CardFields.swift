@@ -1,3 +1,5 @@
+import MerchantAPI
+
 /// The fields of a card, as every page has them. No field ever shows a number again.
 struct CardFields {
     let locale: PageLocale

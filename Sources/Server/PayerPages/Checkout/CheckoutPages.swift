@@ -1,8 +1,10 @@
 import Environment
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
 import Risk
+import Synchronization
 
 // The page on which customers pay.
 //
@@ -17,7 +19,6 @@ struct PageVisit: Sendable {
     let request: APIRequest
     let address: PaymentPageAddress
     var query: PaymentPageQuery
-    let deadline: MonotonicInstant
 
     var isScripted: Bool { request.header("accept") == "application/json" }
 
@@ -49,22 +50,43 @@ struct PageVisit: Sendable {
     }
 }
 
-extension MerchantService {
-    /// Sessions that one link may begin within an hour at one node, not counting those that bring
-    /// real money. A robot then adds a few megabytes an hour, and tries few cards.
-    static let unpaidSessionCountMax = 300
+struct CheckoutPages: PageHandler {
+    let context: PageContext
+    let limits: PayerLimits
 
-    func showPaymentPage(_ request: APIRequest, _ deadline: MonotonicInstant) async -> APIResponse {
+    /// Takes any address below `/pay/`: a customer with a broken one gets a page too.
+    static func route(_ request: APIRequest, _ limits: PayerLimits) -> Page? {
+        guard request.path.hasPrefix(PaymentPageAddress.prefix) else { return nil }
+        let address = PaymentPageAddress(request.path)
+        let template = "\(request.shownMethod) \(PaymentPageAddress.template)"
+        var page = Page(template, .payer(of: address?.owner)) {
+            await Self(context: $0, limits: limits).show(address)
+        }
+        (page.isCompressible, page.textFields) = (true, PayerFields.checkoutTexts)
+        guard let address else { return page }
+        page.misdirection = { Self(context: $0, limits: limits).misdirection(of: address) }
+        page.hasSession = { await Self(context: $0, limits: limits).hasSession(at: address) }
+        return page
+    }
+
+    private func hasSession(at address: PaymentPageAddress) async -> Bool {
+        guard case .found(let view) = await view(of: address, deadline) else { return false }
+        guard case .session(let session) = view.record, session.status != .open else {
+            return view.takesCards
+        }
+        // A form that has paid may come again, if its answer was lost.
+        return session.status != .expired
+    }
+
+    private func show(_ address: PaymentPageAddress?) async -> APIResponse {
         let query = PaymentPageQuery(request.query)
-        guard let address = PaymentPageAddress(request.path) else {
+        guard let address else {
             if request.method == "POST" { return .seeOther(PaymentPageAddress.prefix) }
             return HostedPage(nil, request: request, query: query).missing
         }
-        var visit = PageVisit(request: request, address: address, query: query, deadline: deadline)
-        if let elsewhere = misdirection(of: visit) { return elsewhere }
-        guard visitsInFlight < limits.requestsInFlightMax else { return retryLater(visit) }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
+        var visit = PageVisit(request: request, address: address, query: query)
+        guard context.visits.begin() else { return retryLater(visit) }
+        defer { context.visits.end() }
         let isForm = request.method == "POST"
         switch await firstView(&visit) {
         case .busy: return retryLater(visit)
@@ -76,7 +98,8 @@ extension MerchantService {
         case .found(let view) where isForm: return await takeForm(visit, view)
         case .found(let view):
             if case .session(let session) = view.record, let payment = session.payment {
-                await askProcessor(about: view.attempt, of: payment, session.owner, on: request)
+                await ProcessorPages(context: context).askProcessor(
+                    about: view.attempt, of: payment, session.owner)
                 notePaid(session, view)
             }
             return visit.page(query.wasSent ? await afterWebhook(view) : view).response(
@@ -90,8 +113,7 @@ extension MerchantService {
         guard let link = session.link, session.owner.isLive, view.attempt != nil,
             session.status == .complete(isCaptured: true)
         else { return }
-        paidSessions.add(session.id, at: loop.now)
-        if paidSessions.count(of: session.id, at: loop.now) == 1 { unpaidSessions.subtract(link) }
+        limits.linkSessions.withLock { $0.noteSuccess(of: session.id, link, at: loop.now) }
     }
 
     /// Gives the shop a second to answer the event of the completion. After that the page reloads
@@ -108,27 +130,15 @@ extension MerchantService {
         return view
     }
 
-    /// Sends the browser to a node of the merchant's jurisdiction, by the head of its request.
-    func misdirection(ofPaymentPage head: APIRequest) -> APIResponse? {
-        guard let address = PaymentPageAddress(head.path) else { return nil }
-        return misdirection(
-            of: PageVisit(
-                request: head, address: address, query: PaymentPageQuery(head.query),
-                deadline: head.receivedAt))
-    }
-
-    private func misdirection(of visit: PageVisit) -> APIResponse? {
-        guard let guide else { return nil }
-        let jurisdiction = guide.jurisdiction(of: visit.address.owner.merchant)
-        guard jurisdiction != guide.jurisdiction else { return nil }
-        guard
-            let origin = guide.addresses(in: jurisdiction).first(where: {
-                $0 != visit.request.origin
-            })
-        else { return retryLater(visit) }
-        let isForm = visit.request.method == "POST"
-        let query = isForm ? visit.query.with(.retry) : visit.query
-        return next(visit, origin + visit.address.path + query.text)
+    private func misdirection(of address: PaymentPageAddress) -> APIResponse? {
+        var visit: PageVisit {
+            PageVisit(request: request, address: address, query: PaymentPageQuery(request.query))
+        }
+        do {
+            guard let origin = try context.home(of: address.owner.merchant) else { return nil }
+            let query = request.method == "POST" ? visit.query.with(.retry) : visit.query
+            return next(visit, origin + address.path + query.text)
+        } catch { return retryLater(visit) }
     }
 
     private func retryLater(_ visit: PageVisit) -> APIResponse {
@@ -145,18 +155,18 @@ extension MerchantService {
     private func firstView(_ visit: inout PageVisit) async -> Lookup {
         let address = visit.address
         guard let code = visit.query.code, gateway.clusterVersion.supports(.billing) else {
-            return await view(of: address, visit.deadline)
+            return await view(of: address, deadline)
         }
         let guess = CodeGuesses.Guess(at: address, by: visit.request)
-        guard codeGuesses.begin(guess, at: loop.now) else {
+        guard limits.codeGuesses.withLock({ $0.begin(guess, at: loop.now) }) else {
             (visit.query.code, visit.query.codeProblem) = (nil, .tooMany)
-            return await view(of: address, visit.deadline)
+            return await view(of: address, deadline)
         }
-        let found = await view(of: address, code: code, visit.deadline)
+        let found = await view(of: address, code: code, deadline)
         if case .found(let view) = found, view.unusedCode != nil {
             (visit.query.code, visit.query.codeProblem) = (nil, .unknown)
         } else {
-            codeGuesses.forgive(guess)
+            limits.codeGuesses.withLock { $0.forgive(guess) }
         }
         return found
     }
@@ -166,24 +176,16 @@ extension MerchantService {
     ) async -> Lookup {
         guard gateway.clusterVersion.supports(.checkout) else { return .busy }
         let asker = MerchantAsker(merchant: address.owner.merchant, isLive: address.owner.isLive)
-        let query: CheckoutQuery =
-            code.map { .viewWithCode(address.subject, $0) } ?? .view(address.subject)
-        switch await gateway.answer(
-            .checkout(query), by: asker, deadline: deadline)
+        switch await gateway.ask(.view(address.subject, code: code), by: asker, deadline: deadline)
         {
-        case .checkout(var view):
+        case .success(var view?):
             // Also a merchant without any link gets no field for a number that would be refused.
-            if !limits.takesCardNumbers { view.usesProcessorPage = true }
-            view.savesAtProcessor = savesAtProcessor
+            if !context.limits.takesCardNumbers { view.usesProcessorPage = true }
+            view.savesAtProcessor = context.savesAtProcessor
             return .found(view)
-        case .object: return .missing
-        default: return .busy
+        case .success(nil): return .missing
+        case .failure: return .busy
         }
-    }
-
-    /// Whether a card that is to be saved goes to the processor's page like any other.
-    var savesAtProcessor: Bool {
-        gateway.clusterVersion.supports(.processorSetups) || !limits.takesCardNumbers
     }
 
     private func newFormName() -> String { Base62.random(CardEntry.nameLength, from: random) }
@@ -238,42 +240,28 @@ extension MerchantService {
         _ entry: CardEntry, _ source: CheckoutForm.Source, _ session: PaymentPageAddress,
         _ visit: inout PageVisit, _ view: CheckoutView
     ) async throws(PageProblem) {
-        let (owner, request) = (session.owner, visit.request)
+        let owner = session.owner
         let address = request.payerAddress(isLive: owner.isLive)
-        let limits = view.limits.ofPayer(request, isLive: owner.isLive)
         let visitor = Payer(address: address, rhythm: Rhythm(entry.rhythm), gateway.clusterVersion)
-        let caller = Caller(
-            merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "",
-            name: view.merchantName, keyDigest: [], access: .only([]), shownKey: "",
-            limits: limits)
-        let context = ReadingContext(
-            isLive: owner.isLive, merchantName: view.merchantName,
-            now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
-            random: random, takesCardNumbers: self.limits.takesCardNumbers)
+        let caller = context.payer(of: owner, shop: view.merchantName, view.limits)
+        let reading = context.reading(for: caller)
         let choice = MethodChoice(view, visit.query, country: nil)
         guard choice.isServed else { throw .unavailable }
         guard choice.chosen == entry.method else { throw .changed }
-        let (card, payer, answers) = try visit.read(entry, view, choice, in: context)
+        let (card, payer, answers) = try visit.read(entry, view, choice, in: reading)
         let regional = try entry.regional(choice, of: payer, isLive: owner.isLive)
         entry.wipe()
-        guard
-            callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
-                == nil
-        else {
-            reputation?.noteCardTesting(by: caller, from: request.remoteAddress)
-            throw .tooMany
-        }
+        guard await context.mayTryCard(of: caller) else { throw .tooMany }
         // Counted before the answer, so that forms that arrive together are bounded too.
         var link: PaymentLinkID?
         if case .session(let session) = view.record { link = session.link }
         if case .link(let id, _) = source {
-            guard unpaidSessions.count(of: id, at: loop.now) < Self.unpaidSessionCountMax else {
+            guard limits.linkSessions.withLock({ $0.begin(of: id, at: loop.now) }) else {
                 throw .tooMany
             }
-            unpaidSessions.add(id, at: loop.now)
             link = id
         }
-        let mayRedirect = context.mayRedirect(forSetup: view.record.terms.payment == nil)
+        let mayRedirect = reading.mayRedirect(forSetup: view.record.terms.payment == nil)
         let redirect = (mayRedirect ? request.origin : nil).map {
             Redirect(origin: $0, returnURL: $0 + session.path + visit.query.sent.text)
         }
@@ -284,7 +272,7 @@ extension MerchantService {
             presence.regional = RegionalConfirmation(
                 mandate: MandateParameters.accepted(
                     from: request.remoteAddress ?? "",
-                    userAgent: request.header("user-agent") ?? "", in: context))
+                    userAgent: request.header("user-agent") ?? "", in: reading))
         }
         var form = CheckoutForm(source, name: entry.name, presence: presence)
         (form.revision, form.answers) = (view.record.terms.fingerprint, answers)
@@ -295,19 +283,23 @@ extension MerchantService {
         var command = CheckoutCommand.complete(form, payer: payer)
         if !view.record.terms.isFree {
             do {
-                var sealed = try await seal(card, for: caller)
-                if let regional { sealed = try seal(regional: regional, for: caller) }
-                command = .pay(
-                    form,
-                    sealed ?? .processorPage(newMethodID(for: caller), billing: payer, metadata: [])
-                )
+                let method =
+                    if let regional {
+                        try await context.seal(regional: regional, for: caller)
+                    } else if let sealed = try await context.seal(card, for: caller) {
+                        sealed
+                    } else {
+                        await context.processorPage(for: caller, payer)
+                    }
+                command = .pay(form, method)
             } catch { throw .busy }
         }
         let reply = await perform(.object(.checkout(command)), visit)
         switch try reply.progress(isCard: regional == nil) {
         case .declined?:
-            callerLimits.addDecline(of: caller, from: request.remoteAddress, at: loop.now)
-        case .succeeded? where owner.isLive: if let link { unpaidSessions.subtract(link) }
+            await context.countDecline(of: caller)
+        case .succeeded? where owner.isLive:
+            if let link { limits.linkSessions.withLock { $0.notePayment(of: link) } }
         default: break
         }
     }
@@ -349,12 +341,7 @@ extension MerchantService {
     }
 
     private func perform(_ command: MerchantCommand, _ visit: PageVisit) async -> CommandReply {
-        let owner = visit.address.owner
-        return await gateway.perform(
-            MerchantRequest(
-                merchant: owner.merchant, isLive: owner.isLive,
-                requestID: "req_" + Base62.random(14, from: random), claim: .minted(from: random),
-                command: command, deadline: visit.deadline))
+        await context.perform(command, of: visit.address.owner)
     }
 
     // MARK: Answers to forms
@@ -390,7 +377,7 @@ extension MerchantService {
             return next(visit, address.path + query.text)
         }
         let (locale, name) = (visit.page(view).locale, newFormName())
-        let message = query.field.map(locale.texts.questions.message) ?? locale.message(problem)
+        let message = query.field.map(locale.questions.message) ?? locale.message(problem)
         return .step { writer in
             writer.member("address", address.path + visit.query.with(nil).text)
             writer.member("field", query.field ?? problem.field)
@@ -437,12 +424,6 @@ extension Outcome {
 }
 
 extension APIResponse {
-    /// Of every answer of the page. Its address is a secret, and no cache keeps a customer's data.
-    static let privateHeaders = [
-        ("Cache-Control", "no-store"), ("Referrer-Policy", "no-referrer"),
-        ("X-Content-Type-Options", "nosniff"),
-    ]
-
     static func seeOther(_ location: String) -> APIResponse {
         APIResponse(status: 303, headers: privateHeaders + [("Location", location)], body: [])
     }

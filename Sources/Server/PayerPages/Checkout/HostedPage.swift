@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -27,9 +28,7 @@ struct HostedPage {
         self.view = view
         self.query = query
         pictures = ProductPictures(view?.record)
-        locale = PageLocale(
-            chosen: query.locale ?? view?.record.terms.locale,
-            accepted: request.header("accept-language") ?? "")
+        locale = PageLocale(chosen: query.locale ?? view?.record.terms.locale, request)
     }
 
     var missing: APIResponse {
@@ -112,9 +111,9 @@ struct HostedPage {
 
     private func done(_ view: CheckoutView, _ card: String?, _ shop: String?) -> APIResponse {
         let terms = view.record.terms
-        var (title, text) = (terms.isFree ? texts.questions.ordered : texts.paid, texts.thanks)
+        var (title, text) = (terms.isFree ? locale.questions.ordered : texts.paid, texts.thanks)
         if terms.payment == nil { title = view.attempt == nil ? texts.saved : locale.methods.saved }
-        if terms.subscription != nil { title = SubscriptionTexts.of(locale).subscribed }
+        if terms.subscription != nil { title = locale.subscription.subscribed }
         if view.progress == .debiting {
             (title, text) = (locale.methods.submitted, locale.methods.debitTakes)
         }
@@ -137,7 +136,7 @@ struct HostedPage {
         let name = view?.merchantName ?? ""
         let html: HTMLText = """
             <!doctype html>
-            <html lang="\(locale.tag)" dir="\(texts.isRightToLeft ? "rtl" : "ltr")">
+            <html lang="\(locale.tag)" dir="\(locale.isRightToLeft ? "rtl" : "ltr")">
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(name.isEmpty ? title : "\(title) · \(name)")</title>
@@ -246,7 +245,7 @@ struct HostedPage {
     // MARK: The form
 
     private func heading(_ terms: CheckoutTerms, _ methods: MethodChoice) -> String {
-        if terms.isFree { return texts.questions.freeHeading }
+        if terms.isFree { return locale.questions.freeHeading }
         if methods.offered.count > 1 { return locale.methods.choose }
         if methods.chosen != .card { return locale.name(of: methods.chosen) }
         return terms.payment == nil ? texts.setupHeading : texts.payHeading
@@ -268,7 +267,7 @@ struct HostedPage {
             \(view.fixedEmail == nil ? "" : " readonly")
             """
         let wrong = problem == .entry ? query.field : nil
-        let questions = QuestionForm(view, methods, texts.questions, wrong: wrong)
+        let questions = QuestionForm(view, methods, locale.questions, wrong: wrong)
         let alert = parts.showsProblem || wrong != nil ? nil : problem.map(locale.message)
         let id = methods.chosen != .card ? "regional" : methods.asksForCard ? "card" : "payer"
         return """
@@ -295,12 +294,12 @@ struct HostedPage {
         if let quote = terms.subscription?.quote,
             quote.due == 0 || [.auto, .subscribe].contains(terms.submit ?? .auto)
         {
-            return SubscriptionTexts.of(locale).subscribe
+            return locale.subscription.subscribe
         }
         guard let amount = terms.payment?.amount else {
             return kind == .card ? texts.save : locale.methods.save
         }
-        if terms.isFree { return texts.questions.order }
+        if terms.isFree { return locale.questions.order }
         let pattern =
             switch terms.submit {
             case nil, .auto, .pay, .subscribe: texts.pay
@@ -349,7 +348,7 @@ struct HostedPage {
 
     private var receiptLink: HTMLText {
         guard let path = view?.receipt else { return "" }
-        let text = ReceiptTexts(locale).view
+        let text = locale.receipt.view
         return #"<p><a class="receipt" href="\#(path + query.lasting.text)">\#(text)</a></p>"#
     }
 

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -30,7 +31,7 @@ struct MethodForm {
             #"<input type="hidden" name="method" value="\#(choice.chosen.name)">"#
         ]
         if choice.asksForName {
-            let label = choice.chosen == .sepaDebit ? texts.holder : locale.texts.questions.name
+            let label = choice.chosen == .sepaDebit ? texts.holder : locale.questions.name
             parts.append(field(.holder, label, #"\#(holder) autocomplete="name""#))
         }
         guard let (name, kind) = choice.number else { return HTMLText(parts) }
@@ -39,7 +40,7 @@ struct MethodForm {
             let hints: HTMLText =
                 #"type="tel" data-purpose="tel" placeholder="+\#(market.callingCode)""#
             parts.append(providers(of: market))
-            parts.append(field(kind, locale.texts.questions.phone, "\(number) \(hints)"))
+            parts.append(field(kind, locale.questions.phone, "\(number) \(hints)"))
         } else {
             let label = kind == .iban ? MethodTexts.iban : MethodTexts.taxID
             parts.append(field(kind, label, #"\#(number) autocapitalize="characters""#))
@@ -64,7 +65,7 @@ struct MethodForm {
 
     var note: String {
         if view.record.terms.isFree { return "" }
-        if view.record.terms.subscription != nil { return SubscriptionTexts.of(locale).consent }
+        if view.record.terms.subscription != nil { return locale.subscription.consent }
         switch choice.chosen.rules?.mechanism {
         case nil: return view.savesCard ? locale.texts.consent : locale.texts.privacy
         case .debit?: return view.savesCard ? texts.consent : ""
@@ -85,7 +86,7 @@ struct MethodForm {
 
     /// Tells why a form for a card has no field for it.
     private var nextPage: HTMLText {
-        view.record.terms.isFree ? "" : #"<p id="next-page">\#(ElementTexts(locale).nextPage)</p>"#
+        view.record.terms.isFree ? "" : #"<p id="next-page">\#(locale.element.nextPage)</p>"#
     }
 
     private func card(_ holder: HTMLText) -> HTMLText {

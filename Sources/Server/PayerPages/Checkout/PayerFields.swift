@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -78,6 +79,14 @@ struct PayerFields {
     /// The box that takes the shipping address for the billing address.
     static let sameAddress = "same_address"
 
+    /// The names of the fields for prose, as `Page.textFields` needs them.
+    static let holderTexts: Set = ["name", "email"]
+    static let contactTexts = Set(
+        [true, false].flatMap { address(isShipping: $0) }
+            .filter { $0.part != .country }.map(\.id) + ["email", "phone"])
+    static let checkoutTexts = holderTexts.union(contactTexts)
+        .union((0..<CustomField.countMax).map { "custom_\($0)" })
+
     /// The entries of a form.
     struct Entries {
         /// Phone and address; without a card also the name.
@@ -98,7 +107,7 @@ struct PayerFields {
 
     init(_ view: CheckoutView, _ choice: MethodChoice) {
         let questions = view.record.terms.questions
-        let served = CountryNames.codes.intersection(questions.shippingCountries)
+        let served = Country.addressCodes.intersection(questions.shippingCountries)
         phone = questions.asksPhone ? [PayerField(target: .phone, id: "phone")] : []
         shipping = (served.isEmpty ? [] : Self.parts).map {
             PayerField(target: .shipping($0.part), id: "shipping_\($0.word)", countries: served)
@@ -107,7 +116,8 @@ struct PayerFields {
         let billed = choice.asksForAddress ? Self.parts : []
         billing = billed.filter { $0.part != .name || !choice.asksForName }.map {
             PayerField(
-                target: .billing($0.part), id: "billing_\($0.word)", countries: CountryNames.codes)
+                target: .billing($0.part), id: "billing_\($0.word)", countries: Country.addressCodes
+            )
         }
         custom = questions.fields.enumerated().map {
             PayerField(target: .custom($0.offset, $0.element), id: "custom_\($0.offset)")
@@ -124,7 +134,8 @@ struct PayerFields {
         parts.map {
             PayerField(
                 target: isShipping ? .shipping($0.part) : .billing($0.part),
-                id: (isShipping ? "shipping_" : "billing_") + $0.word, countries: CountryNames.codes
+                id: (isShipping ? "shipping_" : "billing_") + $0.word,
+                countries: Country.addressCodes
             )
         }
     }

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -99,7 +100,7 @@ struct QuestionForm {
                 let longest = String(PayerField.characterCountMax)
                 return (label, input(value, #"\#(hint) maxlength="\#(longest)""#))
             }
-            let options = texts.countries.all.filter { field.countries.contains($0.code) }
+            let options = texts.countries.filter { field.countries.contains($0.code) }
             let chosen = options.count == 1 ? options[0].code : value
             return (label, select("\(common) \(hint)", options.map { ($0.code, $0.name) }, chosen))
         }

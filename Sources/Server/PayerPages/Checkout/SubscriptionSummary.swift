@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 
@@ -8,7 +9,7 @@ struct SubscriptionSummary {
     let locale: PageLocale
 
     private var quote: SubscriptionQuote { order.quote }
-    private var texts: SubscriptionTexts { .of(locale) }
+    private var texts: SubscriptionTexts { locale.subscription }
 
     func head(isOver: Bool) -> HTMLText {
         var terms: [HTMLText] = []

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 

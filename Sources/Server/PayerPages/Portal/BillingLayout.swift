@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import WebAssets
@@ -19,11 +20,11 @@ struct BillingLayout {
 
     init(_ visit: BillingVisit) {
         (self.visit, locale) = (visit, visit.locale)
-        words = BillingTexts(locale)
+        words = locale.billing
     }
 
     var texts: PageTexts { locale.texts }
-    var sums: SubscriptionTexts { .of(locale) }
+    var sums: SubscriptionTexts { locale.subscription }
 
     /// - Parameter kind: the class by which the style arranges the content.
     func page(_ title: String, kind: String, _ content: HTMLText, refresh: String? = nil)
@@ -32,7 +33,7 @@ struct BillingLayout {
         let name = visit.shop.name
         let html: HTMLText = """
             <!doctype html>
-            <html lang="\(locale.tag)" dir="\(texts.isRightToLeft ? "rtl" : "ltr")">
+            <html lang="\(locale.tag)" dir="\(locale.isRightToLeft ? "rtl" : "ltr")">
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(name.isEmpty ? title : "\(title) · \(name)")</title>
@@ -105,7 +106,7 @@ struct BillingLayout {
         let text = locale.amounts.text(Money(minorUnits: minorUnits, currency: currency))
         guard minorUnits < 0 else { return text }
         // The marks keep the sign to the left of the digits.
-        return texts.isRightToLeft ? "\u{200F}\u{200E}−" + text.dropFirst() : "−" + text
+        return locale.isRightToLeft ? "\u{200F}\u{200E}−" + text.dropFirst() : "−" + text
     }
 
     /// The label of a button that pays the invoice.
@@ -136,7 +137,7 @@ struct BillingLayout {
             return Instructions(attempt: attempt, locale: locale).label
         }
         guard let card = instrument.card, !card.lastFour.isEmpty else {
-            return "\(ReceiptTexts(locale).card)"
+            return "\(locale.receipt.card)"
         }
         return #"<bdi dir="ltr">\#(card.brand.shownName) •••• \#(card.lastFour)</bdi>"#
     }
@@ -144,7 +145,7 @@ struct BillingLayout {
     /// A name and an address, a line each.
     func lines(_ details: BillingDetails) -> HTMLText {
         let place = [details.postalCode, details.city].compactMap { $0 }.joined(separator: " ")
-        let country = texts.questions.countries.all.first { $0.code == details.country }?.name
+        let country = locale.questions.countries.first { $0.code == details.country }?.name
         let lines = [
             details.name, details.line1, details.line2, place, details.state,
             country ?? details.country, details.email,

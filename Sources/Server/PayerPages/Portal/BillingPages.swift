@@ -1,21 +1,63 @@
 import Environment
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
 import Risk
+import Synchronization
 import Vault
 
-// The way into an invoice's page and into the portal, and the commands that both send.
+/// The way into an invoice's page and into the portal, and the commands that both send.
+struct BillingPages: PageHandler {
+    let context: PageContext
+    let limits: PayerLimits
 
-extension MerchantService {
-    func show(
-        _ address: BillingAddress, _ request: APIRequest, _ deadline: MonotonicInstant
-    ) async -> APIResponse {
-        var visit = visit(to: address, request, deadline)
-        if let elsewhere = misdirection(of: visit) { return elsewhere }
-        guard visitsInFlight < limits.requestsInFlightMax else { return visit.busy }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
+    static func route(_ request: APIRequest, _ limits: PayerLimits) -> Page? {
+        guard let address = BillingAddress(request.path) else { return nil }
+        var page = Page("\(request.shownMethod) \(address.template)", .payer(of: address.owner)) {
+            await Self(context: $0, limits: limits).show(address)
+        }
+        page.textFields = textFields(at: address)
+        page.misdirection = { Self(context: $0, limits: limits).misdirection(of: address) }
+        page.hasSession = {
+            (try? await Self(context: $0, limits: limits).hasSession(at: address)) == true
+        }
+        return page
+    }
+
+    private static func textFields(at address: BillingAddress) -> Set<String> {
+        switch address {
+        case .invoice: PayerFields.holderTexts
+        case .comeBack: []
+        case .portal(let portal):
+            switch portal.part {
+            case .card: PayerFields.holderTexts
+            case .details: PayerFields.contactTexts
+            case .cancel: ["comment"]
+            case .change: ["promotion"]
+            case .home, .resume, .confirm: []
+            }
+        }
+    }
+
+    private func hasSession(at address: BillingAddress) async throws(APIError) -> Bool {
+        guard gateway.clusterVersion.supports(.billing) else { return false }
+        var visit = visit(to: address)
+        switch address {
+        case .invoice(let invoice): return try await InvoiceVisit(invoice, &visit) != nil
+        case .portal(let portal):
+            guard let session = try await PortalVisit.session(at: portal, visit) else {
+                return false
+            }
+            return try await PortalVisit(session, portal.part, &visit) != nil
+        case .comeBack: return false
+        }
+    }
+
+    private func show(_ address: BillingAddress) async -> APIResponse {
+        var visit = visit(to: address)
+        guard context.visits.begin() else { return visit.busy }
+        defer { context.visits.end() }
         guard gateway.clusterVersion.supports(.billing) else { return visit.missing }
         do throws(APIError) {
             var response: APIResponse
@@ -45,28 +87,17 @@ extension MerchantService {
         }
     }
 
-    /// Sends the browser to a node of the merchant's jurisdiction, by the head of its request.
-    func misdirection(ofBillingPage head: APIRequest) -> APIResponse? {
-        BillingAddress(head.path).flatMap { misdirection(of: visit(to: $0, head, head.receivedAt)) }
+    private func visit(to address: BillingAddress) -> BillingVisit {
+        BillingVisit(pages: self, address: address, query: VisitQuery(request.query))
     }
 
-    private func visit(
-        to address: BillingAddress, _ request: APIRequest, _ deadline: MonotonicInstant
-    ) -> BillingVisit {
-        BillingVisit(
-            request: request, address: address, query: VisitQuery(request.query),
-            reader: reader(forPageOf: address.owner, deadline))
-    }
-
-    private func misdirection(of visit: BillingVisit) -> APIResponse? {
-        guard let guide, case let home = guide.jurisdiction(of: visit.owner.merchant),
-            home != guide.jurisdiction
-        else { return nil }
-        guard let origin = guide.addresses(in: home).first(where: { $0 != visit.request.origin })
-        else { return visit.busy }
-        var query = visit.query
-        if visit.isForm { query.problem = .retry }
-        return visit.next(origin + visit.address.path + query.text)
+    private func misdirection(of address: BillingAddress) -> APIResponse? {
+        do {
+            guard let origin = try context.home(of: address.owner.merchant) else { return nil }
+            var visit = visit(to: address)
+            if visit.isForm { visit.query.problem = .retry }
+            return visit.next(origin + address.path + visit.query.text)
+        } catch { return visit(to: address).busy }
     }
 
     private func comeBack(by way: ReturnAddress, _ visit: BillingVisit) async throws(APIError)
@@ -103,7 +134,6 @@ extension MerchantService {
         let claim = digest.map {
             IdempotencyClaim(keyDigest: Array($0.prefix(16)), fingerprint: $0)
         }
-        let deadline = visit.reader.deadline
         while true {
             var request = MerchantRequest(
                 merchant: visit.owner.merchant, isLive: visit.owner.isLive,
@@ -128,14 +158,10 @@ extension MerchantService {
         let caller = payer(of: visit)
         guard !form.usesProcessorPage else {
             let payer = try entry.payer(email: form.email, hasName: false)
-            return .processorPage(newMethodID(for: caller), billing: payer, metadata: [])
+            return await context.processorPage(for: caller, payer)
         }
-        let context = ReadingContext(
-            isLive: visit.owner.isLive, merchantName: visit.shop.name,
-            now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
-            random: random, takesCardNumbers: limits.takesCardNumbers)
-        let card = try entry.card(email: form.email, in: context)
-        guard let sealed = try? await seal(card, for: caller) else { throw .busy }
+        let card = try entry.card(email: form.email, in: context.reading(for: caller))
+        guard let sealed = try? await context.seal(card, for: caller) else { throw .busy }
         return sealed
     }
 
@@ -146,19 +172,13 @@ extension MerchantService {
         _ entry: CardEntry, _ visit: BillingVisit, keepsCard: Bool = false,
         _ command: (ConfirmationContext) -> MerchantCommand
     ) async throws(PageProblem) -> CheckoutProgress? {
-        let (caller, request) = (payer(of: visit), visit.request)
-        guard
-            callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
-                == nil
-        else {
-            reputation?.noteCardTesting(by: caller, from: request.remoteAddress)
-            throw .tooMany
-        }
+        let caller = payer(of: visit)
+        guard await context.mayTryCard(of: caller) else { throw .tooMany }
         let redirect = request.origin.map {
             Redirect(origin: $0, returnURL: $0 + visit.address.wayBack.path + "?sent=1")
         }
         let visitor = Payer(
-            address: request.payerAddress(isLive: caller.isLive), rhythm: Rhythm(entry.rhythm),
+            address: request.payerAddress(isLive: visit.owner.isLive), rhythm: Rhythm(entry.rhythm),
             gateway.clusterVersion)
         var presence = ConfirmationContext(
             declinesOnAction: redirect == nil, redirect: redirect, screening: Screening(visitor))
@@ -168,22 +188,18 @@ extension MerchantService {
         if case .outcome(.refused(.object(.billing), _), _) = reply { return nil }
         let progress = try reply.progress(isCard: true)
         if case .declined? = progress, case .outcome(_, replayOf: nil) = reply {
-            callerLimits.addDecline(of: caller, from: request.remoteAddress, at: loop.now)
+            await context.countDecline(of: caller)
         }
         return progress
     }
 
     /// Counts every code that a customer enters: the portal needs few.
-    func mayGuessCode(in session: PortalSession, by request: APIRequest) -> Bool {
+    func mayGuessCode(in session: PortalSession) -> Bool {
         let guess = CodeGuesses.Guess(session.id.stem, of: session.owner, by: request)
-        return codeGuesses.begin(guess, at: loop.now)
+        return limits.codeGuesses.withLock { $0.begin(guess, at: loop.now) }
     }
 
     private func payer(of visit: BillingVisit) -> Caller {
-        let owner = visit.owner
-        return Caller(
-            merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "", name: visit.shop.name,
-            keyDigest: [], access: .only([]), shownKey: "",
-            limits: visit.shop.limits.ofPayer(visit.request, isLive: owner.isLive))
+        context.payer(of: visit.owner, shop: visit.shop.name, visit.shop.limits)
     }
 }

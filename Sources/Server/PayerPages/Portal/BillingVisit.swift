@@ -1,4 +1,5 @@
 import Environment
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -80,26 +81,26 @@ struct PageShop: Sendable {
 
 /// One request to an invoice's page or to the portal.
 struct BillingVisit: Sendable {
-    let request: APIRequest
+    let pages: BillingPages
     let address: BillingAddress
     var query: VisitQuery
-    let reader: MerchantReader
     var shop = PageShop()
     /// The merchant's choice of a language.
     var chosenLocale: String?
 
+    var request: APIRequest { pages.request }
+    var reader: MerchantReader { pages.context.reader(of: owner) }
     var owner: MerchantMode { address.owner }
     var isForm: Bool { request.method == "POST" }
     var isScripted: Bool { request.header("accept") == "application/json" }
 
     var locale: PageLocale {
-        PageLocale(
-            chosen: query.locale ?? chosenLocale, accepted: request.header("accept-language") ?? "")
+        PageLocale(chosen: query.locale ?? chosenLocale, request)
     }
 
     /// The name of a form, which is new for each answer.
     func newFormName() -> String {
-        Base62.random(CardEntry.nameLength, from: reader.service.random)
+        Base62.random(CardEntry.nameLength, from: pages.random)
     }
 
     /// The answer to a form, which is never a page: a browser would keep a card in its history.
@@ -125,9 +126,7 @@ struct BillingVisit: Sendable {
     // MARK: Reading
 
     func record<Record: StoredRecord>(_ stem: IdentifierStem) async throws(APIError) -> Record? {
-        guard case .object(let found) = try await reader.ask(.record(RecordID(Record.kind, stem)))
-        else { throw .unavailable }
-        return found.flatMap { $0.isDeleted ? nil : Record(record: $0) }
+        try await reader.ask(.record(Record.self, stem)).flatMap { $0.header.isDeleted ? nil : $0 }
     }
 
     /// Those of the records that exist, read side by side.
@@ -135,10 +134,10 @@ struct BillingVisit: Sendable {
     {
         guard !stems.isEmpty else { return [] }
         var found: [Record] = []
-        let queries = Set(stems).sorted().map { MerchantQuery.record(RecordID(Record.kind, $0)) }
+        let queries = Set(stems).sorted().map { ShardQuery.record(Record.self, $0) }
         for reply in await reader.ask(all: queries) {
-            guard case .object(let record) = reply else { throw .unavailable }
-            if let one = record.flatMap({ Record(record: $0) }) { found.append(one) }
+            guard case .success(let record) = reply else { throw .unavailable }
+            if let record { found.append(record) }
         }
         return found
     }
@@ -148,7 +147,7 @@ struct BillingVisit: Sendable {
     ) async throws(APIError) -> (records: [Record], hasMore: Bool) {
         let page = BillingPage(
             kind: BillingList(Record.kind, filters), limit: limit, cursor: after.map { .after($0) })
-        guard case .objects(let records, let hasMore) = try await reader.ask(.billing(.list(page)))
+        guard let (records, hasMore) = try await reader.ask(.billing(page))
         else { return ([], false) }
         return (records.compactMap { Record(record: $0) }, hasMore)
     }
@@ -157,22 +156,19 @@ struct BillingVisit: Sendable {
     func method(_ id: PaymentMethodID?, of customer: CustomerID) async throws(APIError)
         -> PaymentMethod?
     {
-        guard let id, case .paymentMethod(let method) = try await reader.ask(.paymentMethod(id))
-        else { return nil }
+        guard let id else { return nil }
+        let method = try await reader.ask(.paymentMethod(id))
         return method?.customer == customer ? method : nil
     }
 
     /// By the clock of the mode.
     func now() async throws(APIError) -> Timestamp {
-        guard case .report(.time(let now, _)) = try await reader.ask(.money(.time)) else {
-            throw .unavailable
-        }
-        return now
+        try await reader.ask(.time).now
     }
 
     /// Comes after the check of the secret, so that a wrong address tells nothing.
     mutating func readShop() async throws(APIError) {
-        if case .object(.account(let account)?) = try await reader.ask(.account) {
+        if let account = try await reader.ask(.account) {
             let settings = account.settings
             (shop.name, shop.address) = (settings.name, settings.profile.addressText)
             (shop.limits, shop.isClosed) = (settings.limits, account.closed != nil)
@@ -182,8 +178,7 @@ struct BillingVisit: Sendable {
 
     /// Whether the payer enters a new card on a processor's page.
     func usesProcessorPage() async throws(APIError) -> Bool {
-        guard reader.service.limits.takesCardNumbers else { return true }
-        guard case .offer(let needsPage) = try await reader.ask(.offer) else { throw .unavailable }
-        return needsPage
+        guard pages.context.limits.takesCardNumbers else { return true }
+        return try await reader.ask(.needsProcessorPage)
     }
 }

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -24,7 +25,7 @@ struct CardForm: Sendable {
             """
         let isAtField =
             problem == .email ? email == nil : problem?.field != nil && !usesProcessorPage
-        let nextPage: HTMLText = #"<p id="next-page">\#(ElementTexts(layout.locale).nextPage)</p>"#
+        let nextPage: HTMLText = #"<p id="next-page">\#(layout.locale.element.nextPage)</p>"#
         let holder: HTMLText = #"name="name" maxlength="200" spellcheck="false""#
         let content: HTMLText = """
             \(layout.alert(isAtField ? nil : problem.map(layout.locale.message)))

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 
@@ -12,10 +13,10 @@ struct InvoiceSheet {
     var title: String { [words.invoice, invoice.number].compactMap { $0 }.joined(separator: " ") }
 
     var html: HTMLText {
-        let questions = layout.texts.questions
+        let questions = layout.locale.questions
         let date = layout.day(invoice.finalization?.at ?? invoice.created)
         let facts =
-            [layout.row("\(ReceiptTexts(layout.locale).date)", date)]
+            [layout.row("\(layout.locale.receipt.date)", date)]
             + invoice.customFields.map {
                 layout.row("<bdi>\($0.key)</bdi>", "<bdi>\($0.value)</bdi>")
             }
@@ -33,7 +34,7 @@ struct InvoiceSheet {
             <dl id="sums">\(HTMLText(sums + settlement))</dl>
             \(paragraph("exemption", exemption))
             \(paragraph("footer", invoice.footer))
-            <button id="print" class="plain" hidden>\(ReceiptTexts(layout.locale).print)</button>
+            <button id="print" class="plain" hidden>\(layout.locale.receipt.print)</button>
             </article>
             """
     }
@@ -75,7 +76,7 @@ struct InvoiceSheet {
     private var settlement: [HTMLText] {
         guard invoice.takesMoney else {
             guard case .paid = invoice.status else { return [] }
-            let paid = ReceiptTexts(layout.locale).paid
+            let paid = layout.locale.receipt.paid
             return [layout.row("\(paid)", amount(invoice.amountDue), isStrong: true)]
         }
         return [layout.row("\(words.amountDue)", amount(invoice.amountDue), isStrong: true)]

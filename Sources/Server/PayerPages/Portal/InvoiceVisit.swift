@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -112,7 +113,7 @@ struct InvoiceVisit {
             let path = ReceiptAddress(attempt, of: payment)?.path
         else { return "" }
         let query = visit.query.text { $0.from = nil }
-        return "<p>\(layout.link("receipt", path + query, ReceiptTexts(layout.locale).view))</p>"
+        return "<p>\(layout.link("receipt", path + query, layout.locale.receipt.view))</p>"
     }
 
     /// Nil where no method can pay.
@@ -174,12 +175,12 @@ struct InvoiceVisit {
     private func takeForm() async throws(APIError) -> APIResponse {
         guard let entry = CardEntry(visit.request.body) else { return visit.retry(.retry) }
         defer { entry.wipe() }
-        let (service, path) = (visit.reader.service, visit.address.path)
+        let path = visit.address.path
         let again = visit.next(path + visit.query.lasting.text)
         guard let payment, customer != nil else { return again }
         if let step = PayerStep(payment) {
             guard entry.abandonsChallenge else { return visit.next(step.location(visit)) }
-            _ = await service.perform(step.abandonment, for: visit)
+            _ = await visit.pages.perform(step.abandonment, for: visit)
             return visit.next(path + visit.query.text { $0.wantsNewCard = true })
         }
         guard CheckoutProgress(payment).takesCard, !entry.abandonsChallenge,
@@ -197,9 +198,9 @@ struct InvoiceVisit {
         do throws(PageProblem) {
             let source: MethodSource =
                 if let saved { .stored(saved) } else {
-                    .new(try await service.newMethod(from: entry, form, visit))
+                    .new(try await visit.pages.newMethod(from: entry, form, visit))
                 }
-            progress = try await service.tryCard(entry, visit, keepsCard: keepsCard) {
+            progress = try await visit.pages.tryCard(entry, visit, keepsCard: keepsCard) {
                 .confirmPayment(payment.id, method: source, $0)
             }
         } catch { return visit.retry(error) }

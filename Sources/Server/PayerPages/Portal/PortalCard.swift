@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -7,7 +8,6 @@ struct PortalCard {
     let portal: PortalVisit
 
     private var visit: BillingVisit { portal.visit }
-    private var service: MerchantService { visit.reader.service }
 
     /// Nil where the session does not allow it.
     func response(to entry: CardEntry?) async throws(APIError) -> APIResponse? {
@@ -23,7 +23,7 @@ struct PortalCard {
         }
         if let step {
             guard entry.abandonsChallenge else { return visit.next(step.location(visit)) }
-            _ = await service.perform(step.abandonment, for: visit)
+            _ = await visit.pages.perform(step.abandonment, for: visit)
         }
         guard step == nil, progress != .processing, !entry.abandonsChallenge else {
             return portal.go(to: .card) { $0.wasSent = true }
@@ -61,13 +61,13 @@ struct PortalCard {
         let progress: CheckoutProgress?
         do throws(PageProblem) {
             guard portal.session.takesCards else { throw .tooMany }
-            let method = try await service.newMethod(from: entry, form, visit)
+            let method = try await visit.pages.newMethod(from: entry, form, visit)
             let reply = await portal.perform(.beginSetup, by: entry)
             guard case .outcome(let outcome, _) = reply else { throw .busy }
             guard case .record(.portalSession(let session)) = outcome, let setup = session.setup
             else { throw .tooMany }
             id = setup
-            progress = try await service.tryCard(entry, visit) {
+            progress = try await visit.pages.tryCard(entry, visit) {
                 .object(.setUp(SetupOrder(.confirm(setup, $0), method: .new(method))))
             }
         } catch { return visit.retry(error) }

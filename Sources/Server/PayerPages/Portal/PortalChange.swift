@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -66,7 +67,7 @@ struct PortalChange {
         if visit.query.problem == .entry {
             let range = visit.query.price.flatMap(access.quantities) ?? lowest...highest
             let ends = [range.lowerBound, range.upperBound].map(layout.locale.amounts.count)
-            error = "\(layout.texts.questions.badEntry) (\(ends.joined(separator: " – ")))"
+            error = "\(layout.locale.questions.badEntry) (\(ends.joined(separator: " – ")))"
         }
         return field(
             "quantity", words.quantity, error,
@@ -79,7 +80,7 @@ struct PortalChange {
     private var codeField: HTMLText {
         guard access.features.changes.contains(.promotionCode) else { return "" }
         return field(
-            "promotion", "\(layout.sums.code) (\(layout.texts.questions.optional))",
+            "promotion", "\(layout.sums.code) (\(layout.locale.questions.optional))",
             visit.query.result == .badCode ? layout.sums.badCode : "",
             #"maxlength="500" autocomplete="off" spellcheck="false" dir="ltr""#)
     }
@@ -122,7 +123,7 @@ struct PortalChange {
     /// The preview finds out whether it can still be redeemed.
     private func promotionCode(named text: String) async throws(APIError) -> PromotionCodeID? {
         guard text.utf8.count <= 500, !CardNumber.isEvident(in: text),
-            await visit.reader.service.mayGuessCode(in: portal.session, by: visit.request)
+            visit.pages.mayGuessCode(in: portal.session)
         else { return nil }
         let codes: [PromotionCode] = try await visit.list(
             [BillingFilter(.code, text), BillingFilter(.active, "true")], limit: 100
@@ -147,10 +148,7 @@ struct PortalChange {
         var question = InvoicePreview(origin: subscription.origin, mode: subscription.mode)
         (question.customer, question.subscription) = (subscription.customer, subscription.id)
         question.changes = update
-        guard
-            case .object(.invoice(let preview)?) = try await visit.reader.ask(
-                .billing(.preview(question)))
-        else {
+        guard case .success(let preview) = try await visit.reader.ask(.preview(question)) else {
             guard access.fixedChoice(for: subscription) == nil else { return nil }
             return portal.go(to: .change(subscription.id)) {
                 ($0.result, $0.price) = (

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -61,7 +62,7 @@ struct PortalDetails {
         let email = CardFields(locale: layout.locale, problem: wrong == "email" ? .email : nil)
             .field(.email, layout.texts.email, address)
         let questions = QuestionForm(
-            fields(filledIn: nil), of: customer, layout.texts.questions, wrong: wrong)
+            fields(filledIn: nil), of: customer, layout.locale.questions, wrong: wrong)
         let content = HTMLText([
             allowed.contains(.email) ? email : "", questions.details,
             #"<button id="confirm">\#(layout.words.save)</button>"#,

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -87,7 +88,7 @@ struct PortalHome {
         guard !access.details.isEmpty else { return "" }
         var parts = [layout.lines(portal.customer.contact)]
         if access.details.contains(.shipping), let shipping = portal.customer.shipping {
-            parts.append("<h3>\(layout.texts.questions.shipping)</h3>\(layout.lines(shipping))")
+            parts.append("<h3>\(layout.locale.questions.shipping)</h3>\(layout.lines(shipping))")
         }
         parts.append(layout.link("action", portal.path(.details), words.edit))
         return section("details", words.details, HTMLText(parts))

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -114,11 +115,11 @@ struct PortalPlan {
     /// No answer is required: a customer may always leave.
     private var reasons: HTMLText {
         guard access.features.asksReason else { return "" }
-        let questions = layout.texts.questions
+        let questions = layout.locale.questions
         let options = access.features.reasons.map { reason -> HTMLText in
             """
             <label class="option"><input type="radio" name="reason" value="\(reason.rawValue)">
-            <span>\(words.name(of: reason))</span></label>
+            <span>\(layout.locale.name(of: reason))</span></label>
             """
         }
         let error = portal.visit.query.problem == .entry ? questions.badEntry : ""

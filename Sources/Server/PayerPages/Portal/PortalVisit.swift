@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -164,7 +165,7 @@ struct PortalVisit {
     func perform(_ action: PortalAction, by entry: CardEntry?) async -> CommandReply {
         // A form that comes again with other entries is another request.
         let form = entry.map { "\($0.name) \(action.encoded)" }
-        return await visit.reader.service.perform(
+        return await visit.pages.perform(
             .object(.portal(.act(session.id, action))), for: visit, form: form)
     }
 

@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
@@ -28,24 +29,26 @@ struct LogoAddress: Sendable {
         let path = "\(Self.prefix)\(owner.isLive ? "live" : "test")/\(owner.merchant)/\(file)"
         return #"<img class="logo" src="\#(path)" alt="">"#
     }
-}
 
-extension MerchantService {
+    static func route(_ request: APIRequest) -> Page? {
+        guard let address = LogoAddress(request.path), request.method != "POST" else { return nil }
+        return Page("GET \(template)", .open) { await address.show(in: $0) }
+    }
+
     /// A logo takes the memory of so many forms.
-    private static let logoVisitCount = 8
+    private static let visitWeight = 8
 
     /// Serves only the logo in use: other uploads stay private.
-    func show(_ address: LogoAddress, _ deadline: MonotonicInstant) async -> APIResponse {
+    private func show(in context: PageContext) async -> APIResponse {
         func failure(_ status: Int) -> APIResponse {
             APIResponse(status: status, headers: APIResponse.privateHeaders, body: [])
         }
-        guard gateway.clusterVersion.supports(.branding) else { return failure(404) }
-        guard visitsInFlight < limits.requestsInFlightMax else { return failure(503) }
-        visitsInFlight += Self.logoVisitCount
-        defer { visitsInFlight -= Self.logoVisitCount }
-        let reader = reader(forPageOf: address.owner, deadline)
+        guard context.gateway.clusterVersion.supports(.branding) else { return failure(404) }
+        guard context.visits.begin(weight: Self.visitWeight) else { return failure(503) }
+        defer { context.visits.end(weight: Self.visitWeight) }
+        let reader = context.reader(of: owner)
         do throws(APIError) {
-            guard let file = try await reader.logo(), file.id == address.file else {
+            guard let file = try await reader.logo(), file.id == self.file else {
                 return failure(404)
             }
             let headers = [

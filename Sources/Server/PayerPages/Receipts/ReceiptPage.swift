@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import WebAssets
@@ -28,7 +29,7 @@ struct ReceiptPage {
     init(_ receipt: Receipt, _ locale: PageLocale) {
         self.receipt = receipt
         self.locale = locale
-        texts = ReceiptTexts(locale)
+        texts = locale.receipt
     }
 
     var response: APIResponse {
@@ -41,7 +42,7 @@ struct ReceiptPage {
             ? "" : #"<p id="address"><bdi>\#(receipt.merchantAddress)</bdi></p>"#
         let html: HTMLText = """
             <!doctype html>
-            <html lang="\(locale.tag)" dir="\(locale.texts.isRightToLeft ? "rtl" : "ltr")">
+            <html lang="\(locale.tag)" dir="\(locale.isRightToLeft ? "rtl" : "ltr")">
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(name.isEmpty ? texts.title : "\(texts.title) · \(name)")</title>

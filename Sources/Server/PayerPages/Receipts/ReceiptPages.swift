@@ -1,43 +1,37 @@
+import MerchantAPI
 import Payments
 import Primitives
 import Requests
 
-extension MerchantService {
-    func showReceipt(_ request: APIRequest, _ deadline: MonotonicInstant) async -> APIResponse {
+struct ReceiptPages: PageHandler {
+    let context: PageContext
+
+    static func route(_ request: APIRequest) -> Page? {
+        guard request.path.hasPrefix(ReceiptAddress.prefix), request.method != "POST" else {
+            return nil
+        }
+        var page = Page("GET \(ReceiptAddress.template)", .open) { await Self(context: $0).show() }
+        page.isCompressible = true
+        return page
+    }
+
+    private func show() async -> APIResponse {
         let query = PaymentPageQuery(request.query).lasting
         let notices = HostedPage(nil, request: request, query: query)
         guard let address = ReceiptAddress(request.path) else { return notices.missing }
-        if let guide, case let home = guide.jurisdiction(of: address.owner.merchant),
-            home != guide.jurisdiction
-        {
-            guard let origin = guide.addresses(in: home).first(where: { $0 != request.origin })
-            else { return notices.busy }
-            let location = ("Location", origin + address.path + query.text)
-            return APIResponse(
-                status: 303, headers: APIResponse.privateHeaders + [location], body: [])
-        }
-        guard visitsInFlight < limits.requestsInFlightMax else { return notices.busy }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
         do throws(APIError) {
-            guard
-                let receipt = try await reader(forPageOf: address.owner, deadline).receipt(address)
+            if let origin = try context.home(of: address.owner.merchant) {
+                return .seeOther(origin + address.path + query.text)
+            }
+            guard context.visits.begin() else { return notices.busy }
+            defer { context.visits.end() }
+            guard let receipt = try await context.reader(of: address.owner).receipt(address)
             else { return notices.missing }
-            let locale = PageLocale(
-                chosen: query.locale ?? receipt.order?.locale,
-                accepted: request.header("accept-language") ?? "")
+            let locale = PageLocale(chosen: query.locale ?? receipt.order?.locale, request)
             return ReceiptPage(receipt, locale).response
         } catch {
             return notices.busy
         }
-    }
-
-    /// Reads for a visitor without a key.
-    func reader(forPageOf owner: MerchantMode, _ deadline: MonotonicInstant) -> MerchantReader {
-        let caller = Caller(
-            merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "", name: "",
-            keyDigest: nil, access: .only([]), shownKey: "", limits: TrafficLimits())
-        return MerchantReader(service: self, caller: caller, deadline: deadline)
     }
 }
 
@@ -50,30 +44,17 @@ extension MerchantReader {
                 == true
         else { return nil }
         var receipt = Receipt(payment: payment, attempt: attempt)
-        if case .object(.account(let account)?) = try await ask(.account) {
+        if let account = try await ask(.account) {
             receipt.merchantName = account.settings.name
             receipt.merchantAddress = account.settings.profile.addressText
         }
         receipt.logo = try await logo().map { LogoAddress($0.id, of: $0.owner) }
         // The lines of a subscription lack its discounts and taxes, which its invoice shows.
         if let id = payment.terms.details.session, payment.terms.details.invoice == nil,
-            case .object(.checkout(let record)?) = try await ask(.checkout(.record(.session(id))))
+            let record = try await ask(.checkout(.session(id)))
         {
             receipt.order = record.terms
         }
         return receipt
     }
-}
-
-extension Payment {
-    /// The `receipt_url` of a charge: the same at every node, and in every event.
-    func receiptURL(of attempt: Attempt) -> String? {
-        guard let origin = terms.details.receiptOrigin else { return nil }
-        return ReceiptAddress(attempt, of: self).map { origin + $0.path }
-    }
-}
-
-extension ReadingContext {
-    /// For a new payment.
-    var receiptOrigin: String? { clusterVersion.supports(.branding) ? origin : nil }
 }

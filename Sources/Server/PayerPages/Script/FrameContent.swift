@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import WebAssets
 
@@ -17,9 +18,9 @@ struct FrameContent {
 
     var json: [UInt8] {
         let (texts, methods) = (locale.texts, locale.methods)
-        let own = ElementTexts(locale)
+        let own = locale.element
         let words: KeyValuePairs<String, String?> = [
-            "language": locale.tag, "direction": texts.isRightToLeft ? "rtl" : "ltr",
+            "language": locale.tag, "direction": locale.isRightToLeft ? "rtl" : "ltr",
             "title": texts.payHeading, "email": texts.email, "number": texts.number,
             "expiry": texts.expiry, "expiryHint": texts.expiryHint, "code": texts.code,
             "name": texts.name, "save": texts.save, "consent": texts.consent,
@@ -32,14 +33,14 @@ struct FrameContent {
             "nextPage": own.nextPage, "remove": own.remove, "close": own.close,
             "proceed": texts.proceed,
             "method": methods.choose, "otherMethod": methods.otherMethod, "holder": methods.holder,
-            "badEntry": texts.questions.badEntry, "iban": MethodTexts.iban,
-            "badIban": methods.badIBAN, "phone": texts.questions.phone,
+            "badEntry": locale.questions.badEntry, "iban": MethodTexts.iban,
+            "badIban": methods.badIBAN, "phone": locale.questions.phone,
             "badPhone": methods.badMobile, "taxId": MethodTexts.taxID, "badTaxId": methods.badTaxID,
             "provider": methods.provider, "expired": methods.timedOut, "failed": methods.failed,
             "nextStep": methods.nextStep, "mandate": methods.mandate, "creditor": methods.creditor,
             "lasting": methods.consent, "needsAddress": methods.needsAddress,
-            "line1": texts.questions.line1, "city": texts.questions.city,
-            "country": texts.questions.country, "countries": Self.countries,
+            "line1": locale.questions.line1, "city": locale.questions.city,
+            "country": locale.questions.country, "countries": Self.countries,
         ]
         return JSONWriter.object { writer in
             writer.object("texts") { writer in

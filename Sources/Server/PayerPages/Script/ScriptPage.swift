@@ -1,3 +1,4 @@
+import MerchantAPI
 import Payments
 import Primitives
 import WebAssets
@@ -31,9 +32,7 @@ enum ScriptPage: String {
         takesCardNumbers: Bool = false
     ) -> APIResponse {
         guard self != .script else { return .script(for: request) }
-        let locale = PageLocale(
-            chosen: PaymentPageQuery(request.query).locale,
-            accepted: request.header("accept-language") ?? "")
+        let locale = PageLocale(chosen: PaymentPageQuery(request.query).locale, request)
         guard self != .done else {
             let script: HTMLText = #"<script src="\#(WebAsset.address(of: "fields.js"))"></script>"#
             return .page(200, locale.texts.thanks, script, language: locale.tag)
@@ -49,33 +48,38 @@ enum ScriptPage: String {
         }
         return content.response(showsChallenges: self == .controller)
     }
-}
 
-extension MerchantService {
-    func show(_ page: ScriptPage, _ request: APIRequest) async -> APIResponse {
-        guard page.isFrame else { return page.response(to: request) }
+    static func route(_ request: APIRequest) -> Page? {
+        guard request.method != "POST", let part = ScriptPage(path: request.path) else {
+            return nil
+        }
+        var page = Page("GET \(part.rawValue)", .file) { await part.show(in: $0) }
+        page.isCompressible = part.isFrame || part == .texts
+        page.atEdge = { hasForeignMerchants in
+            // Only a member knows whether a frame belongs elsewhere, or takes no card.
+            part.isFrame && hasForeignMerchants
+                ? nil : part.response(to: request, takesCardNumbers: true)
+        }
+        return page
+    }
+
+    private func show(in context: PageContext) async -> APIResponse {
+        guard isFrame else { return response(to: context.request) }
         do {
-            return page.response(
-                to: request, home: try await home(ofKeyIn: request),
-                takesCardNumbers: !limits.mayNeedProcessorPage)
-        } catch { return page.response(to: request, error: error) }
+            return response(
+                to: context.request, home: try await home(ofKeyIn: context),
+                takesCardNumbers: !context.limits.mayNeedProcessorPage)
+        } catch { return response(to: context.request, error: error) }
     }
 
     /// A node of the merchant's jurisdiction; nil where this node may see the merchant's cards.
-    private func home(ofKeyIn request: APIRequest) async throws(APIError) -> String? {
-        guard hasForeignMerchants, let guide else { return nil }
-        guard visitsInFlight < limits.requestsInFlightMax else { throw .overloaded }
-        visitsInFlight += 1
-        defer { visitsInFlight -= 1 }
-        var parameters = try FormDecoder.decode(request.query.utf8)
+    private func home(ofKeyIn context: PageContext) async throws(APIError) -> String? {
+        guard context.hasForeignMerchants else { return nil }
+        guard context.visits.begin() else { throw .overloaded }
+        defer { context.visits.end() }
+        var parameters = try FormDecoder.decode(context.request.query.utf8)
         defer { parameters.wipeSecrets() }
-        let caller = try await holder(ofPublishableKey: try parameters.required("key"), request)
-        guard caller.jurisdiction != guide.jurisdiction else { return nil }
-        let addresses = guide.addresses(in: caller.jurisdiction)
-        guard let home = addresses.first(where: { $0 != request.origin }) else {
-            throw .unavailable
-        }
-        return home
+        return try await context.home(ofPublishableKey: try parameters.required("key"))
     }
 }
 

@@ -1,8 +1,9 @@
 import Payments
+import WebWire
 
 /// Writes amounts as people of one locale do, by the patterns of the Unicode CLDR.
 struct AmountFormat: Sendable {
-    enum Layout: Sendable {
+    enum Layout: String, Sendable {
         /// `$1.00`, with a blank behind a sign that ends in a letter.
         case before
         /// `€ 1,00`
@@ -19,59 +20,26 @@ struct AmountFormat: Sendable {
     let group: String
     let point: String
     /// Numbers with fewer digits before the point have no groups.
-    var groupsFrom = 4
+    let groupsFrom: Int
     /// The digits of each group but the last, which has three.
-    var groupSize = 3
-    var zero: Unicode.Scalar = "0"
+    let groupSize: Int
+    let zero: Unicode.Scalar
+    /// By the currency's code. `test_checkout_page.py` compares them with Chromium's `Intl`.
+    let symbols: Words
 
-    private init(_ tag: String, _ layout: Layout, _ group: String, _ point: String) {
+    private static let blank = "\u{A0}"
+
+    /// Reads an entry of `amounts` in a language's file, which has only the symbols that differ.
+    init(_ tag: String, _ entry: JSONValue, symbols inherited: Words) {
         self.tag = tag
-        self.layout = layout
-        self.group = group
-        self.point = point
+        layout = entry["layout"].text.flatMap { Layout(rawValue: $0) } ?? .before
+        group = entry["group"].text ?? ","
+        point = entry["point"].text ?? "."
+        groupsFrom = Int(entry["groupsFrom"].integer ?? 4)
+        groupSize = max(1, Int(entry["groupSize"].integer ?? 3))
+        zero = entry["zero"].text?.unicodeScalars.first ?? "0"
+        symbols = inherited.adding(entry["symbols"])
     }
-
-    private static let (blank, narrow) = ("\u{A0}", "\u{202F}")
-
-    static let english = AmountFormat("en", .before, ",", ".")
-
-    /// By language, and by region where that differs.
-    static let all: [String: AmountFormat] = {
-        let indian = ["en-in", "hi"].map { tag in
-            var format = AmountFormat(tag, .before, ",", ".")
-            format.groupSize = 2
-            return format
-        }
-        let longer = [
-            AmountFormat("es", .after, ".", ","), AmountFormat("it", .after, ".", ","),
-            AmountFormat("pl", .after, blank, ","), AmountFormat("pt-pt", .after, blank, ","),
-        ].map { format in
-            var format = format
-            format.groupsFrom = 5
-            return format
-        }
-        let eastern = ["ar-eg", "ar-sa"].map { tag in
-            var format = AmountFormat(tag, .rightToLeft, "\u{66C}", "\u{66B}")
-            format.zero = "\u{660}"
-            return format
-        }
-        let likeEnglish = ["en-gb", "en-au", "en-ca", "es-419", "es-mx", "ja", "zh"].map {
-            AmountFormat($0, .before, ",", ".")
-        }
-        let others = [
-            english, AmountFormat("de", .after, ".", ","),
-            AmountFormat("de-at", .beforeApart, ".", ","),
-            AmountFormat("de-ch", .beforeApart, "'", "."),
-            AmountFormat("fr", .after, narrow, ","), AmountFormat("fr-ca", .after, blank, ","),
-            AmountFormat("fr-ch", .after, narrow, "."), AmountFormat("pt", .beforeApart, ".", ","),
-            AmountFormat("nl", .beforeApart, ".", ","), AmountFormat("ar", .rightToLeft, ",", "."),
-            AmountFormat("he", .rightToLeft, ",", "."),
-            AmountFormat("sw", .beforeApart, ",", "."), AmountFormat("id", .before, ".", ","),
-            AmountFormat("sw-ke", .beforeApart, ",", "."), AmountFormat("tr", .before, ".", ","),
-        ]
-        let formats: [AmountFormat] = [indian, longer, eastern, likeEnglish, others].flatMap { $0 }
-        return Dictionary(uniqueKeysWithValues: formats.map { ($0.tag, $0) })
-    }()
 
     /// With all digits that can be charged: a page never rounds.
     func text(_ money: Money) -> String {
@@ -83,7 +51,7 @@ struct AmountFormat: Sendable {
         let padded = String(repeating: "0", count: max(0, exponent + 1 - units.count)) + units
         let fraction = exponent == 0 ? "" : point + digits(padded.suffix(exponent))
         let number = grouped(padded.dropLast(exponent)) + fraction
-        let symbol = CurrencySymbols.symbol(of: currency, in: tag)
+        let symbol = symbols.byKey[currency.code] ?? currency.code.uppercased()
         switch layout {
         case .before: return symbol + (symbol.last?.isLetter == true ? Self.blank : "") + number
         case .beforeApart: return symbol + Self.blank + number

@@ -1,87 +1,95 @@
+import MerchantAPI
 import Payments
 import Primitives
 
-/// The language of the payment page, and the way in which it writes amounts.
+/// The language of a page, and the way in which it writes amounts.
 struct PageLocale: Sendable {
-    let texts: PageTexts
+    private let language: Language
     let amounts: AmountFormat
     /// A guess at the visitor's, which only sorts the methods.
     let country: Country?
 
+    /// - Parameter chosen: the merchant's choice, which comes before the browser's.
+    init(chosen: String?, _ request: APIRequest) {
+        let wishes = LanguageWishes(
+            chosen: chosen, accepted: request.header("accept-language") ?? "")
+        country = wishes.country
+        for wish in wishes.tags {
+            let parts = wish.split(separator: "-").map(String.init)
+            guard let code = parts.first, let found = Language.named(code) else { continue }
+            language = found
+            amounts = found.amounts(in: parts.dropFirst().first { $0.count == 2 || $0 == "419" })
+            return
+        }
+        (language, amounts) = (.english, Language.english.amounts(in: nil))
+    }
+
     /// For the page's `lang`.
     var tag: String { amounts.tag }
-    var language: String { String(tag.prefix { $0 != "-" }) }
-    var methods: MethodTexts { MethodTexts.all[language] ?? .english }
+    var isRightToLeft: Bool { language.isRightToLeft }
 
-    func message(_ problem: PageProblem) -> String { texts.message(problem, methods) }
+    var texts: PageTexts { PageTexts(words: language["page"]) }
+    var methods: MethodTexts { MethodTexts(words: language["methods"]) }
+    var subscription: SubscriptionTexts { SubscriptionTexts(words: language["subscription"]) }
+    var receipt: ReceiptTexts { ReceiptTexts(words: language["receipt"]) }
+    var billing: BillingTexts { BillingTexts(words: language["billing"]) }
+    var element: ElementTexts { ElementTexts(words: language["element"]) }
+    var questions: QuestionTexts {
+        QuestionTexts(words: language["questions"], countries: language.countries)
+    }
 
     /// A method as payers know it.
     func name(of kind: Instrument.Kind) -> String {
         switch kind {
-        case .card, .processorPage: ReceiptTexts(self).card
+        case .card, .processorPage: receipt.card
         case .sepaDebit: methods.debit
         case .mobileMoney: methods.mobileMoney
-        case .alipay where language == "zh": "支付宝"
-        case .wechatPay where language == "zh": "微信支付"
-        case .pix, .ideal, .alipay, .wechatPay, .upi: kind.rules?.title ?? ""
+        case .pix, .ideal, .alipay, .wechatPay, .upi:
+            language["brands"].byKey[kind.name] ?? kind.rules?.title ?? ""
         }
     }
 
-    /// - Parameters:
-    ///   - chosen: the merchant's choice. The browser's region refines one that names none.
-    ///   - accepted: the header `Accept-Language`.
-    init(chosen: String?, accepted: String) {
-        let wishes = Self.wishes(accepted)
-        var first = chosen.map { [$0.lowercased()] } ?? []
-        if let language = first.first, !language.contains("-") {
-            first = wishes.filter { $0.hasPrefix("\(language)-") } + first
-        }
-        country = (first + wishes).lazy.compactMap(Self.country).first
-        for wish in first + wishes {
-            let parts = wish.split(separator: "-").map(String.init)
-            guard let language = parts.first, let texts = PageTexts.all[language] else { continue }
-            let region = parts.dropFirst().first { $0.count == 2 || $0 == "419" } ?? ""
-            let tag = "\(language)-\(region)"
-            self.texts = texts
-            amounts =
-                AmountFormat.all[Self.parents[tag] ?? tag] ?? AmountFormat.all[language] ?? .english
-            return
-        }
-        (texts, amounts) = (.english, .english)
+    func name(of reason: PortalFeatures.Reason) -> String {
+        language["reasons"].text(reason.rawValue)
     }
 
-    /// The region of a tag, or the home of a language whose speakers have methods of their own.
-    private static func country(of tag: String) -> Country? {
-        let parts = tag.split(separator: "-").map(String.init)
-        let homes = ["de": "de", "nl": "nl", "zh": "cn"]
-        let code = parts.dropFirst().first { $0.count == 2 } ?? homes[parts.first ?? ""]
-        return code.flatMap { Country(code: $0) }
+    /// An amount with its period, such as `$10.00 per month`. In the wording, `#` stands for the
+    /// amount and `%` for a count above one; it has to fit all counts.
+    func recurring(_ amount: Money, _ recurrence: Recurrence) -> String {
+        let wordings = language[recurrence.count == 1 ? "onePeriod" : "severalPeriods"]
+        return wordings.text(recurrence.interval.rawValue).map { character in
+            switch character {
+            case "#": amounts.text(amount)
+            case "%": amounts.count(Int64(recurrence.count))
+            default: String(character)
+            }
+        }.joined()
     }
 
-    /// Regions without a format of their own here, and the nearest one.
-    private static let parents: [String: String] = {
-        let regions = [
-            "en-gb": "ie nz sg hk", "es-419": "us pe gt hn ni pa pr sv do", "de-ch": "li",
-            "pt-pt": "ao mz",
-        ]
-        var parents: [String: String] = [:]
-        for (parent, names) in regions {
-            let language = String(parent.prefix(3))
-            for name in names.split(separator: " ") { parents[language + name] = parent }
+    func message(_ problem: PageProblem) -> String {
+        switch problem {
+        case .email: texts.badEmail
+        case .number: texts.badNumber
+        case .expiry: texts.badExpiry
+        case .expired: texts.expiredCard
+        case .code: texts.badCode
+        case .name: texts.badName
+        case .declined: texts.declined
+        case .funds: texts.funds
+        case .retry: texts.retry
+        case .authentication: texts.authentication
+        case .testCard: texts.testCard
+        case .tooMany: texts.tooMany
+        case .busy: texts.busy
+        case .unavailable: texts.unavailable
+        case .iban: methods.badIBAN
+        case .mobile: methods.badMobile
+        case .taxID: methods.badTaxID
+        case .address: methods.needsAddress
+        case .failed: methods.failed
+        case .timedOut: methods.timedOut
+        case .entry, .holder: questions.badEntry
+        case .changed: questions.changed
         }
-        return parents
-    }()
-
-    /// The tags of the header by their weights (RFC 9110, section 12.5.4); browsers send a few.
-    private static func wishes(_ header: String) -> [String] {
-        let members = header.prefix(500).lowercased().filter { $0 != " " }.split(separator: ",")
-        let weighted = members.compactMap { member -> (tag: String, weight: Double)? in
-            let parts = member.split(separator: ";")
-            let weight =
-                parts.first { $0.hasPrefix("q=") }.map { Double($0.dropFirst(2)) ?? 0 } ?? 1
-            guard let tag = parts.first, weight > 0 else { return nil }
-            return (String(tag), weight)
-        }
-        return weighted.sorted { $0.weight > $1.weight }.map(\.tag)
     }
 }
