@@ -1,5 +1,6 @@
-public import Payments
+import Payments
 public import Primitives
+public import Records
 
 // Safety, as far as it is decided here:
 // - A period and its invoice are one decision, and the invoice's id follows from the period.
@@ -124,6 +125,11 @@ public enum BillingEngine {
         case .hold(let id):
             guard var invoice = try open(id, in: work) else { return }
             try restored.hold(&invoice)
+            work.put(invoice)
+        case .holdCanceled(let id):
+            guard var invoice = try open(id, in: work) else { return }
+            try restored.hold(&invoice)
+            invoice.obstacle = .mayBeCanceled
             work.put(invoice)
         case .adopt(let id, let payment, let amount):
             guard var invoice = try open(id, in: work) else { return }

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 // The engine's inputs and results. It reads records through `BillingContext`, and names those that
 // it lacks; the shell then loads them, and asks again:
@@ -23,6 +24,8 @@ public enum BillingInput: Sendable {
     case keyChecked(InvoiceID, isNew: Bool)
     /// A restore's original may have charged the invoice.
     case hold(InvoiceID)
+    /// A restore may have lost a cancellation from before this renewal.
+    case holdCanceled(InvoiceID)
     /// A payment that a restore has adopted pays the invoice, in place of its own.
     case adopt(InvoiceID, PaymentID, amount: Int64)
     /// Its payment is a hold that a restore has adopted, and is known to have ended without money.

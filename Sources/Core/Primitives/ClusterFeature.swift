@@ -233,6 +233,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case knownCards
     /// A merchant's own risk thresholds.
     case riskThresholds
+    /// Merchants' notices of a restore, for whose confirmation renewals wait.
+    case restoreNotices
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -272,7 +274,8 @@ public enum ClusterFeature: Hashable, Sendable {
         case .moving: .twentyFourth
         case .leanPayments: .twentyFifth
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
-            .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds:
+            .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
+            .restoreNotices:
             .twentySixth
         }
     }

@@ -52,6 +52,7 @@ struct ServiceList: ServiceSource {
             SetupService(shard),
             InvoicingService(shard),
             SubscriberService(shard),
+            RenewalWaitService(shard),
             LakeService(shard),
             FilingService(shard),
             ModelService(shard),

@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { Card, Empty, Link, NavigationGroup, Page, Segments, Shell } from "../design";
 import { formatName, match, navigate, usePath } from "../design";
 import { useSession } from "./access/session";
+import { RestoreNotices } from "./account/RestoreNotices";
 import { Mode, at, rememberMode, splitPath } from "./addresses";
 import { post } from "./api/client";
 import { Toast, announce } from "./parts/Toast";
@@ -72,6 +73,7 @@ export function Console(): JSX.Element | null {
   return (
     <Shell name={account.name || account.id} navigation={navigationOf(allowed)} {...{ top, foot }}>
       {mode === "test" && <p className="test-band"><span>Test mode</span></p>}
+      <RestoreNotices key={mode} page={page} />
       <View key={path} page={page} allowed={allowed} />
       <Toast />
     </Shell>

@@ -83,8 +83,11 @@ enum KindSamples {
         var standing = CardStanding(of: method, owner, on: nil) { $0 }
         standing.decline(RefusalRow(.issuer, .never), amount: 1, link: "a", at: now, stamp: now)
         standing.version = 1
+        let notice = RestoreNotice(
+            id: RestoreNoticeID(stem: stem), owner: owner, from: now, until: now,
+            hasSubscriptions: true)
         return edited + [
-            .cardStanding(standing),
+            .cardStanding(standing), .restoreNotice(notice),
             .listItem(item), .setupIntent(SetupIntent(setup)), .checkout(.session(session)),
             .credentials(CredentialBook(created: now)), .firewall(FirewallBook()),
             .assessments(AssessmentBook()), .flags(FlagBook()),

@@ -242,6 +242,9 @@ struct RouteTests {
         POST /v1/payment_method_configurations/:id            account              develop   12
         GET /v1/offline_settings                              account              read      1
         POST /v1/offline_settings                             account              develop   17
+        GET /v1/restore_notices                               account              read      26
+        GET /v1/restore_notices/:id                           account              read      26
+        POST /v1/restore_notices/:id/confirm                  account              develop   26
         POST /v1/moves                                        moves                team      24
         GET /v1/moves/current                                 moves                develop   24
         GET /v1/moves/current/findings                        moves                develop   24

@@ -46,9 +46,12 @@ struct EditRecord: RecordCommand {
         }
         if let found = stored, await context.hides(found) { stored = nil }
         let maker = await context.maker()
+        let clock = context.shard.clock
+        let now =
+            kind == .restoreNotice ? clock.now(isLive: context.owner.isLive) : clock.nextStamp()
         let next = try edit.decide(
             in: EditContext(
-                id: target, owner: context.owner, now: context.shard.clock.nextStamp(),
+                id: target, owner: context.owner, now: now,
                 stored: stored, maker: maker))
         return (next, next != stored)
     }

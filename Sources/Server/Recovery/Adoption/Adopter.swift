@@ -98,6 +98,8 @@ actor Adopter: LoopActor {
             from: replayed ?? restoration.stamp, until: now, covered: Set(covered),
             archivedFirst: isWhole ? succession.linksArchivedFirst() : [],
             clusterCount: succession.silentHistories().count)
+        try await MerchantNotices(shard: shard)
+            .tell(of: restoration, from: replayed ?? restoration.stamp, until: now)
         var opened = restoration
         opened.phase = .open(since: now)
         try await shard.commit([jump, .backup(.restoration(opened))])

@@ -130,6 +130,7 @@ struct PlanRunner {
         world.note("phase: check")
         for payment in books.payments { gateway.revisions?.note(payment) }
         found += try run.operations.violations(in: books) + run.events.violations(in: books)
+        found += try run.operations.notices.violations()
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         world.note("phase: end")

@@ -50,7 +50,10 @@ function Pay({ id, invoice, onDone }: Props): JSX.Element {
   return (
     <Action kind="primary" submit={`Charge ${due}`} {...{ label, run, onDone }}>
       <p>Charges {due} to the default payment method of the {owner}.</p>
-      {invoice.collection_hold && (
+      {invoice.collection_hold?.reason === "may_be_canceled" && (
+        <Check name="checked" label="I have checked that the customer owes this period" required />
+      )}
+      {invoice.collection_hold?.reason === "may_be_charged" && (
         <Check name="checked" label="I have checked that the customer has not paid it" required />
       )}
     </Action>
@@ -210,7 +213,13 @@ export function InvoicePage({ id }: { id: string }): JSX.Element {
           {whole.invoice.collection_error && (
             <Notice tone="warn">{whole.invoice.collection_error.message}</Notice>
           )}
-          {whole.invoice.collection_hold && (
+          {whole.invoice.collection_hold?.reason === "may_be_canceled" && (
+            <Notice tone="warn">
+              Its subscription was canceled while renewals waited after a restore. If the customer
+              had canceled before this period, void the invoice. Otherwise charge it.
+            </Notice>
+          )}
+          {whole.invoice.collection_hold?.reason === "may_be_charged" && (
             <Notice tone="warn">
               The gateway was restored from a backup, and this invoice may have been paid in the
               time that was lost. Look for the payment at your processor or bank. If it is

@@ -11,6 +11,7 @@ import Treasury
 final class Operations {
     let orders: OperatorOrders
     let staff: RestoreOperator
+    let notices: NoticeAnswers
     /// The destination of the keyring's copies.
     let keyringStore: SimulatedArchive
     private unowned let run: SimulationRun
@@ -23,12 +24,15 @@ final class Operations {
     init(_ run: SimulationRun) {
         (self.run, orders) = (run, OperatorOrders(run.gateway))
         (staff, restorer) = (RestoreOperator(run), Restorer(run))
+        notices = NoticeAnswers(run)
         keyringStore = SimulatedArchive(run.world)
         // The record of the copies is no part of the destination.
         (keyringStore.isFaulty, keyringStore.downPrefix) = (false, "keys/")
     }
 
-    var isAtRest: Bool { orders.isAtRest && restorer.isAtRest && steps.allSatisfy(\.isDone) }
+    var isAtRest: Bool {
+        orders.isAtRest && restorer.isAtRest && notices.isAtRest && steps.allSatisfy(\.isDone)
+    }
     /// The restores whose original has died.
     var restoreCount: Int { restorer.count }
     /// True from the failure of the archive to the opening of the copy.
@@ -37,7 +41,8 @@ final class Operations {
     var counts: [String: Int] {
         let splits = run.gateway.slots.finished.map { _ in "split" }
         return Dictionary(
-            (splits + restorer.cases + staff.cases).map { ($0, 1) }, uniquingKeysWith: +)
+            (splits + restorer.cases + staff.cases + notices.cases).map { ($0, 1) },
+            uniquingKeysWith: +)
     }
 
     /// Whether a restore, also one under way, may have lost an answer of this time of the world.

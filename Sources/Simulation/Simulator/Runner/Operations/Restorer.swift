@@ -20,6 +20,8 @@ struct RestoreOrder {
     var originalReturns: Return?
     /// Whether a leader of the copy dies during the adoption.
     var killsLeader = false
+    /// False to let renewals wait for their three days.
+    var answersNotices = true
     var whileArchiveIsDown: () throws -> Void = {}
     var whileNodesAreDown: () throws -> Void = {}
     var beforeAdoption: () throws -> Void = {}
@@ -125,6 +127,7 @@ final class Restorer {
         run.operations.orders.isPaused = false
         run.injector.enter(.open)
         run.didRestore()
+        if order.answersNotices { run.operations.notices.begin() }
         guard let moment = order.originalReturns, moment != .duringAdoption else { return }
         cases += ["original_returned"] + (moment == .withoutArchive ? ["unread_mark"] : [])
         revive(original, isCutOff: moment == .withoutArchive)

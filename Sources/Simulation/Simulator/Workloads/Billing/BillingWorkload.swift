@@ -112,6 +112,8 @@ final class BillingWorkload: Workload {
         try run.world.run(for: .seconds(2) + Operations.archiving)
         var order = RestoreOrder()
         order.hasJournal = plan.options.flag("journal")
+        // Only a window that closes at once is shorter than the renewals' wait.
+        order.answersNotices = !(office.isUndisturbed && order.hasJournal)
         order.whileArchiveIsDown = { [self] in
             if losesChanges { try shop.changeUnseen() }
             run.injector.setDark(false)

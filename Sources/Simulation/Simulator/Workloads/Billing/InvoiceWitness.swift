@@ -23,8 +23,10 @@ final class InvoiceWitness: @unchecked Sendable {
     private var invoices: [PaymentID: Invoice] = [:]
     /// By the references of the attempts that were sent for them.
     private(set) var invoicesByAttempt: [String: Invoice] = [:]
+    private let notices: NoticeAnswers
 
     init(_ run: SimulationRun) {
+        notices = run.operations.notices
         run.adjust { [self] configuration in
             configuration.furtherServices = { [earlier = configuration.furtherServices] in
                 earlier($0) + [Listener(self, $0.loop)]
@@ -37,6 +39,7 @@ final class InvoiceWitness: @unchecked Sendable {
     }
 
     fileprivate func follow(_ events: [ShardEvent]) {
+        notices.follow(events)
         for case .stored(let rows) in events {
             for case .break(let found) in rows { reported.insert(found.subject) }
         }
