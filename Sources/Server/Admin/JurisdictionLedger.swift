@@ -78,10 +78,10 @@ package actor JurisdictionLedger: NodePart {
             createdThrough: days.upperBound.start.seconds - 1)
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
         let begun = loop.now
-        let reply = await router.answer(.money(.transactions(page)), by: asker, deadline: deadline)
+        let reply = await router.ask(.transactions(page), by: asker, deadline: deadline)
         // A month's pages leave half of the time to payments.
         await loop.sleep(for: min(loop.now - begun, .milliseconds(100)))
-        guard case .transactions(let found, let hasMore) = reply, !(hasMore && found.isEmpty)
+        guard case .success(let (found, hasMore)?) = reply, !(hasMore && found.isEmpty)
         else { return nil }
         return (found, hasMore)
     }

@@ -13,7 +13,7 @@ import Telemetry
 ///
 /// Such a chain keeps its place in the scheduler, which so bounds the attempts in flight. An
 /// invoice whose card is being tried gives up its place, and joins the chain of that attempt.
-package actor InvoicingService: BillingRole {
+package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
     package nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         loop.asUnownedSerialExecutor()
@@ -85,7 +85,8 @@ package actor InvoicingService: BillingRole {
             let plain = UpdateCustomer(id: id, update: update)
             return await context.commit(
                 ChangeCustomerBilling(plain: plain, id: id, update: update.billing))
-        default: return await command.runInCatalog(context)
+        case .terms(let command): return await context.commit(ChangeTerms(command: command))
+        default: return nil
         }
     }
 
@@ -121,13 +122,13 @@ package actor InvoicingService: BillingRole {
         await BillingDesk(shard, of: customer.header.owner).facts(retrying: customer, beside: facts)
     }
 
-    package func lanes(ending id: CustomerID, of owner: MerchantMode) async -> [Lane] {
-        guard await hasBilling(id, of: owner) else { return [] }
+    package func lanes(for end: CustomerEnd, of owner: MerchantMode) async -> [Lane] {
+        guard let id = end.activeCustomer, await hasBilling(id, of: owner) else { return [] }
         return await BillingDesk(shard, of: owner).lanes(for: .customerDeleted(id))
     }
 
-    package func facts(ending id: CustomerID, of owner: MerchantMode) async -> [ShardEvent] {
-        guard await hasBilling(id, of: owner) else { return [] }
+    package func facts(for end: CustomerEnd, of owner: MerchantMode) async -> [ShardEvent] {
+        guard let id = end.activeCustomer, await hasBilling(id, of: owner) else { return [] }
         let desk = BillingDesk(shard, of: owner, seed: id.encoded)
         guard let decision = try? await desk.decide(.customerDeleted(id)) else { return [] }
         return await desk.facts(of: decision).filter {

@@ -21,8 +21,9 @@ struct NoticePlanner {
                         .timer(.subscription, one.id.stem, one.owner))
                 else { continue }
                 if one.id.stem.text.hasSuffix(Alias.mark) {
-                    let mover = shard.services.first((any MoverRole).self)
-                    await mover?.review(one.customer, of: one.owner)
+                    for service in shard.services.customerDependents {
+                        await service.upgrade(one.customer, of: one.owner)
+                    }
                 }
                 _ = await BillingDesk(shard, of: one.owner).commit(.plan(one.id), of: one.customer)
                 mark.end()

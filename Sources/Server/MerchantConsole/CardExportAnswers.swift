@@ -76,9 +76,9 @@ enum CardExportAnswers {
     private static func side(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: ConsoleCall
     ) async throws(APIError) -> CardFileBook.Side {
+        let query = ShardQuery.record(CardFileBook.self, CardFileBook.id(of: user.merchant).stem)
         guard service.gateway.clusterVersion.supports(.moving),
-            case .object(.cardFiles(let book)?) = try await service.ask(
-                .record(CardFileBook.id(of: user.merchant)), of: user.merchant, call)
+            let book = try await service.ask(query, of: user.merchant, call)
         else { return CardFileBook.Side() }
         return book.side(isLive: call.isLive)
     }

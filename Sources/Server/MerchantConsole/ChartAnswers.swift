@@ -75,8 +75,8 @@ package enum ChartAnswers {
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
         guard service.gateway.clusterVersion.supports(.lake),
-            case .object(.charts(let book)?) = try await service.ask(
-                .record(RecordID(.chartBook, user.merchant.stem)), of: user.merchant, call)
+            let book = try await service.ask(
+                .record(ChartBook.self, user.merchant.stem), of: user.merchant, call)
         else { return listing([]) }
         return listing(book.charts)
     }

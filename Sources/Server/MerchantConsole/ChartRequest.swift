@@ -108,8 +108,8 @@ struct ChartRequest: Sendable {
         }
         guard service.gateway.clusterVersion.supports(.sharedRisk) else { throw .beingUpdated }
         guard
-            case .report(.rings(let rings)) = await service.gateway.answer(
-                .console(.rings), by: MerchantAsker(merchant: merchant, isLive: isLive),
+            case .success(let rings) = await service.gateway.ask(
+                .rings, by: MerchantAsker(merchant: merchant, isLive: isLive),
                 deadline: service.newDeadline)
         else { throw .consoleUnavailable }
         let data = rings.map { ring -> JSONValue in

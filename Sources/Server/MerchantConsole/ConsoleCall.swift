@@ -70,18 +70,17 @@ extension String {
 }
 
 extension ConsoleService {
-    func ask(
-        _ query: MerchantQuery, of merchant: MerchantID, isLive: Bool = false, _ call: ConsoleCall
-    ) async throws(APIError) -> QueryReply {
+    func ask<Reply>(
+        _ query: ShardQuery<Reply>, of merchant: MerchantID, isLive: Bool = false,
+        _ call: ConsoleCall
+    ) async throws(APIError) -> Reply {
         let asker = MerchantAsker(merchant: merchant, isLive: isLive)
-        let reply = await gateway.answer(query, by: asker, deadline: call.deadline)
-        if case .failure(let failure) = reply { throw APIError(console: failure) }
-        return reply
+        let reply = await gateway.ask(query, by: asker, deadline: call.deadline)
+        do { return try reply.get() } catch { throw APIError(console: error) }
     }
 
     func account(_ merchant: MerchantID, _ call: ConsoleCall) async throws(APIError) -> Account {
-        guard case .object(.account(let account)?) = try await ask(.account, of: merchant, call)
-        else { throw .signedOut }
+        guard let account = try await ask(.account, of: merchant, call) else { throw .signedOut }
         return account
     }
 
@@ -92,20 +91,10 @@ extension ConsoleService {
         guard gateway.clusterVersion.supports(.makers) else { return [] }
         var found: [MerchantRecord] = []
         for start in stride(from: 0, to: ids.count, by: ConsoleQuery.recordCountMax) {
-            let query = ConsoleQuery.records(
-                Array(ids[start...].prefix(ConsoleQuery.recordCountMax)))
-            guard case .objects(let records, _) = try await ask(.console(query), of: merchant, call)
-            else { throw .consoleUnavailable }
-            found += records
+            let part = Array(ids[start...].prefix(ConsoleQuery.recordCountMax))
+            found += try await ask(.records(ofBothModes: part), of: merchant, call)
         }
         return found
-    }
-
-    func member(
-        _ query: ConsoleQuery, of merchant: MerchantID, _ call: ConsoleCall
-    ) async throws(APIError) -> TeamMember? {
-        let reply = try await ask(.console(query), of: merchant, call)
-        return if case .object(.teamMember(let member)?) = reply { member } else { nil }
     }
 
     func perform(

@@ -48,10 +48,8 @@ extension ConsoleService {
         try call.parameters.finish()
         let now = service.now
         let first = (HourTotals.hour(of: now) / step - count + 1) * step
-        guard
-            case .report(.totals(let hours)) = try await service.ask(
-                .console(.totals(fromHour: first)), of: user.merchant, isLive: call.isLive, call)
-        else { throw .consoleUnavailable }
+        let hours = try await service.ask(
+            .totals(fromHour: first), of: user.merchant, isLive: call.isLive, call)
         let byBucket = Dictionary(grouping: hours) { $0.hour / step * step }
         let traffic = await service.gather(.minutes, TrafficMinute.self, user, call)
         let last = now.seconds / 60
@@ -105,12 +103,10 @@ extension ConsoleService {
     ) async throws(APIError) -> APIResponse {
         let (from, through) = try call.parameters.creationRange()
         try call.parameters.finish()
-        let query = ConsoleQuery.events(
+        let query = ShardQuery.events(
             of: try PaymentID.named(call.id), from: from ?? 0, through: through ?? .max)
-        guard
-            case .events(let events, let hasMore) = try await service.ask(
-                .console(query), of: user.merchant, isLive: call.isLive, call)
-        else { throw .consoleUnavailable }
+        let (events, hasMore) = try await service.ask(
+            query, of: user.merchant, isLive: call.isLive, call)
         return .console(
             Answer(for: .member(user.member.role)) { writer in
                 writer.objects("data", events.filter { $0.isTold(in: .newest) }) { $0.event($1) }
@@ -135,8 +131,8 @@ extension ConsoleService {
         let text = try call.parameters.required("endpoint")
         try call.parameters.finish()
         guard let id = EndpointID(text),
-            case .report(.delivery(let progress, let end, let waiting)) = try await service.ask(
-                .console(.delivery(id)), of: user.merchant, isLive: call.isLive, call)
+            let (progress, end, waiting) = try await service.ask(
+                .delivery(id), of: user.merchant, isLive: call.isLive, call)
         else { throw .noSuch("webhook endpoint", text, param: "endpoint", status: 404) }
         let found = await service.gather(.deliveries, DeliveryAttempt.self, user, call)
         let attempts = found.lines.map(\.line).filter { $0.endpoint == id }.sorted { $0.at > $1.at }

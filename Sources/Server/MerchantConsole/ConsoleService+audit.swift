@@ -104,11 +104,8 @@ extension ConsoleService {
         let limit = try call.parameters.limit()
         let before = try call.parameters.positiveInteger("starting_after").map { UInt64($0) }
         try call.parameters.finish()
-        let query = ConsoleQuery.changes(of: user.merchant, before: before, limit: limit)
-        guard
-            case .report(.changes(let changes, let hasMore)) = try await service.ask(
-                .console(query), of: .operators, call)
-        else { throw .consoleUnavailable }
+        let (changes, hasMore) = try await service.ask(
+            .changes(of: user.merchant, before: before, limit: limit), of: .operators, call)
         return .console(
             list: changes, more: { $0.member("has_more", hasMore) }, { $0.change($1) })
     }

@@ -127,7 +127,7 @@ extension ConsoleService {
 
     func authenticate(_ call: ConsoleCall) async throws(APIError) -> SignedIn {
         guard let cookie = SignInCookie(call),
-            let member = try await member(.member(cookie.member), of: cookie.merchant, call),
+            let member = try await ask(.member(cookie.member), of: cookie.merchant, call),
             let user = SignedIn(member, cookie, at: now)
         else { throw .signedOut }
         // A page that refreshes itself is no use by a person.

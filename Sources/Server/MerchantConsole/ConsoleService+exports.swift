@@ -29,52 +29,54 @@ private enum Export: String {
         return "id created_utc \(rest) created_local time_zone\(last)".split(separator: " ")
             .map(String.init)
     }
+}
 
-    /// The page behind an id; nil for the id of another kind of object.
-    func query(after last: String?, from: Int64?, through: Int64?, payout: PayoutID?)
-        -> MerchantQuery?
+/// Reads the page of an export that follows a row.
+private struct ExportPages {
+    let reader: PayoutReader
+    /// The id of that row; nil for the first page.
+    let last: String?
+    let from, through: Int64?
+
+    func payments() async throws(APIError) -> Listed<Payment> {
+        try await read(.payments(page(of: PaymentList()) { PaymentID($0) }))
+    }
+
+    func parts(_ kind: PartList, prefix: String) async throws(APIError) -> Listed<PaymentPart> {
+        try await read(.parts(page(of: kind) { PartID(prefix: prefix, $0) }))
+    }
+
+    func records<Record: StoredRecord>(_: Record.Type, _ parse: (String) -> IdentifierStem?)
+        async throws(APIError) -> Listed<Record>
     {
-        func cursor<ID>(_ read: (String) -> ID?) -> ID?? {
-            guard let last else { return .some(nil) }
-            return read(last).map { .some($0) }
-        }
-        func parts(_ kind: PartPage.Kind, _ prefix: String) -> MerchantQuery? {
-            cursor { PartID(prefix: prefix, $0) }.map { id in
-                .parts(
-                    PartPage(
-                        kind: kind, limit: 100, cursor: id.map { .after($0) }, createdFrom: from,
-                        createdThrough: through))
-            }
-        }
-        func objects(_ kind: ObjectPage.Kind, _ stem: IdentifierStem??) -> MerchantQuery? {
-            stem.map { stem in
-                .objects(
-                    ObjectPage(
-                        kind: kind, limit: 100, cursor: stem.map { .after($0) }, createdFrom: from,
-                        createdThrough: through))
-            }
-        }
-        switch self {
-        case .refunds: return parts(.refunds, "re_")
-        case .disputes: return parts(.disputes, "dp_")
-        case .customers: return objects(.all(.customer), cursor { CustomerID($0)?.stem })
-        case .payouts: return objects(.all(.payout), cursor { PayoutID($0)?.stem })
-        case .payments:
-            return cursor { PaymentID($0) }.map { id in
-                .payments(
-                    PaymentPage(
-                        limit: 100, cursor: id.map { .after($0) }, createdFrom: from,
-                        createdThrough: through))
-            }
-        case .balanceTransactions:
-            return cursor { BalanceTransactionID($0) }.map { id in
-                .money(
-                    .transactions(
-                        TransactionPage(
-                            payout: payout, limit: 100, cursor: id, isBefore: false,
-                            createdFrom: from, createdThrough: through)))
-            }
-        }
+        let found = try await read(.objects(page(of: RecordList.all(Record.kind), parse)))
+        return (found.items.compactMap(Record.init(record:)), found.hasMore)
+    }
+
+    func transactions(of payout: PayoutID?) async throws(APIError) -> Listed<BalanceTransaction> {
+        let page = TransactionPage(
+            payout: payout, limit: 100, cursor: try cursor { BalanceTransactionID($0) },
+            isBefore: false, createdFrom: from, createdThrough: through)
+        return try await read(.transactions(page))
+    }
+
+    private func page<List: PagedList>(of list: List, _ parse: (String) -> List.Position?)
+        throws(APIError) -> ListPage<List>
+    {
+        ListPage(
+            kind: list, limit: 100, cursor: try cursor(parse).map { .after($0) }, createdFrom: from,
+            createdThrough: through)
+    }
+
+    private func cursor<ID>(_ parse: (String) -> ID?) throws(APIError) -> ID? {
+        guard let last else { return nil }
+        guard let id = parse(last) else { throw .invalidCursor }
+        return id
+    }
+
+    private func read<Page: Sendable>(_ query: ShardQuery<Page?>) async throws(APIError) -> Page {
+        guard let page = try await reader.ask(query) else { throw .invalidCursor }
+        return page
     }
 }
 
@@ -101,42 +103,45 @@ private struct ExportPart {
             next = totals.payout.id.description
         }
         repeat {
-            guard
-                let query = export.query(
-                    after: next, from: from, through: through, payout: payout?.id)
-            else { throw .invalidCursor }
-            next = try await write(try await reader.ask(query))
+            next = try await writePage(after: next, from: from, through: through)
         } while next != nil && rowCount < Self.rowCountMax && csv.bytes.count < Self.byteCountMax
             && !reader.isSpent
         return next
     }
 
-    /// Writes a page; returns the cursor of the next.
-    private mutating func write(_ reply: QueryReply) async throws(APIError) -> String? {
+    /// Writes the page behind an id; returns the cursor of the next.
+    private mutating func writePage(after last: String?, from: Int64?, through: Int64?)
+        async throws(APIError) -> String?
+    {
+        let pages = ExportPages(reader: reader, last: last, from: from, through: through)
         let (ids, hasMore): ([String], Bool)
-        switch reply {
-        case .payments(let payments, let more):
+        switch export {
+        case .payments:
+            let (payments, more) = try await pages.payments()
             (ids, hasMore) = (payments.map { csv.row($0) }, more)
-        case .transactions(let found, let more):
+        case .balanceTransactions:
+            let (found, more) = try await pages.transactions(of: payout?.id)
             let payouts = try await payouts(of: found)
             ids = found.indices.map { place in csv.row(found[place], payouts.map { $0[place] }) }
             hasMore = more
-        case .objects(let records, let more) where export == .payouts:
-            let payouts = records.compactMap { Payout(record: $0) }
+        case .payouts:
+            let (payouts, more) = try await pages.records(Payout.self) { PayoutID($0)?.stem }
             for (place, payout) in payouts.enumerated() {
                 if place > 0, reader.isSpent { return payouts[place - 1].id.description }
                 if let unfinished = try await write(PayoutTotals(payout)) { return unfinished }
             }
             return more ? payouts.last?.id.description : nil
-        case .objects(let records, let more):
-            (ids, hasMore) = (records.compactMap { Customer(record: $0) }.map { csv.row($0) }, more)
-        case .parts(let parts, let more) where export == .refunds:
+        case .customers:
+            let (customers, more) = try await pages.records(Customer.self) { CustomerID($0)?.stem }
+            (ids, hasMore) = (customers.map { csv.row($0) }, more)
+        case .refunds:
+            let (parts, more) = try await pages.parts(.refunds, prefix: "re_")
             ids = parts.map { csv.row($0.payment.refunds[$0.number], of: $0.payment) }
             hasMore = more
-        case .parts(let parts, let more):
+        case .disputes:
+            let (parts, more) = try await pages.parts(.disputes, prefix: "dp_")
             ids = parts.map { csv.row($0.payment.disputes[$0.number], of: $0.payment) }
             hasMore = more
-        default: throw .invalidCursor
         }
         rowCount += ids.count
         return hasMore ? ids.last : nil
@@ -160,11 +165,7 @@ private struct ExportPart {
     {
         if let payout { return transactions.map { _ in PayoutMention(payout) } }
         guard reader.service.gateway.clusterVersion.supports(.supportSearch) else { return nil }
-        guard
-            case .report(.payouts(let found)) = try await reader.ask(
-                .console(.payouts(of: transactions.map(\.id))))
-        else { throw .consoleUnavailable }
-        return found
+        return try await reader.ask(.payouts(of: transactions.map(\.id)))
     }
 }
 
@@ -183,9 +184,7 @@ extension ConsoleService {
             reader: PayoutReader(service: service, merchant: user.merchant, call: call))
         if let payout { part.payout = try await part.reader.scheduledPayout(payout) }
         part.csv.zone = zone
-        if export == .balanceTransactions,
-            case .object(.account(let account)?) = try await part.reader.ask(.account)
-        {
+        if export == .balanceTransactions, let account = try await part.reader.ask(.account) {
             part.csv.showsRates = account.settings.settlement != nil
         }
         let rates = [

@@ -62,7 +62,7 @@ extension ConsoleService {
     ) async throws(APIError) -> (TeamMember, InvitationToken) {
         try signInLimits.check(call.address, nil, at: loop.now)
         if let token = InvitationToken(try call.parameters.required("token")),
-            let member = try await member(
+            let member = try await ask(
                 .memberWithInvitation(digest: token.digest), of: token.merchant, call),
             try await isBackedByAuthor(member, call)
         {
@@ -83,7 +83,7 @@ extension ConsoleService {
             guard let revoked = await revokedOperators(.latest) else { throw .consoleUnavailable }
             return !revoked.contains(name)
         case .member(let id)?:
-            let author = try await member(.member(id), of: invited.merchant, call)
+            let author = try await ask(.member(id), of: invited.merchant, call)
             return author?.backsInvitations(at: now) == true
         case .key?, .client?, .app?, nil: return true
         }
@@ -121,7 +121,7 @@ extension ConsoleService {
         let holder = try Self.passkeyHolder(&call)
         guard let (response, challenge) = try await passkeyResponse("webauthn.get", &call),
             let (merchant, id) = holder,
-            let member = try await member(.member(id), of: merchant, call),
+            let member = try await ask(.member(id), of: merchant, call),
             let passkey = member.access?.passkeys.first(where: { $0.id == response.id }),
             passkey.hasSigned(response, signature)
         else { throw .wrongSignIn }
@@ -155,7 +155,7 @@ extension ConsoleService {
         guard let merchant, let email else { throw .wrongSignIn }
         let target = "\(merchant) \(email)"
         try signInLimits.check(call.address, target, at: loop.now)
-        let member = try await member(.memberWithEmail(email), of: merchant, call)
+        let member = try await ask(.memberWithEmail(email), of: merchant, call)
         let stored = member?.access?.password
         let isRight = try await matches(password, stored)
         // A member with passkeys alone has no password to show.

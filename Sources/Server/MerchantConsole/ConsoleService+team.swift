@@ -32,7 +32,7 @@ extension ConsoleService {
                 kind: .all(.teamMember), limit: 100, cursor: team.last.map { .after($0.id.stem) },
                 createdFrom: nil, createdThrough: nil)
             guard
-                case .objects(let records, let hasMore) = try await service.ask(
+                let (records, hasMore) = try await service.ask(
                     .objects(page), of: user.merchant, call)
             else { throw .consoleUnavailable }
             for case .teamMember(let member) in records { team.append(member) }

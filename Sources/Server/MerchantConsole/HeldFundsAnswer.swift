@@ -10,10 +10,7 @@ enum HeldFundsAnswer {
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
         guard service.gateway.clusterVersion.supports(.heldFunds) else { throw .beingUpdated }
-        guard
-            case .report(.heldFunds(let held)) = try await service.ask(
-                .console(.heldFunds), of: user.merchant, isLive: call.isLive, call)
-        else { throw .consoleUnavailable }
+        let held = try await service.ask(.heldFunds, of: user.merchant, isLive: call.isLive, call)
         return .console(list: held) { writer, one in
             writer.member("amount", one.amount.minorUnits)
             writer.member("currency", one.amount.currency.code)

@@ -94,13 +94,12 @@ struct PayoutReader {
         readCount >= Self.readCountMax || service.loop.now > call.request.receivedAt + Self.patience
     }
 
-    func ask(_ query: MerchantQuery) async throws(APIError) -> QueryReply {
+    func ask<Reply>(_ query: ShardQuery<Reply>) async throws(APIError) -> Reply {
         try await service.ask(query, of: merchant, isLive: call.isLive, call)
     }
 
     func scheduledPayout(_ text: some StringProtocol) async throws(APIError) -> Payout {
-        guard let id = PayoutID(text),
-            case .object(.money(.payout(let payout))?) = try await ask(.money(.payout(id))),
+        guard let id = PayoutID(text), let payout = try await ask(.payout(id)),
             payout.terms.period != nil
         else {
             throw APIError(status: 404, kind: .invalidRequest, message: "No such scheduled payout.")
@@ -117,9 +116,7 @@ struct PayoutReader {
     /// Adds at least one page.
     mutating func advance(_ totals: inout PayoutTotals) async throws(APIError) {
         repeat {
-            guard
-                case .transactions(let page, let hasMore) = try await ask(
-                    .money(.transactions(totals.nextPage)))
+            guard let (page, hasMore) = try await ask(.transactions(totals.nextPage))
             else { throw .invalidCursor }
             totals.add(page, hasMore: hasMore)
             readCount += page.count

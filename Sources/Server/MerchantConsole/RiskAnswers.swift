@@ -12,10 +12,9 @@ enum RiskAnswers {
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
-        let query = MerchantQuery.payment(try PaymentID.named(call.id))
+        let query = ShardQuery.payment(try PaymentID.named(call.id))
         guard
-            case .payment(let payment?) = try await service.ask(
-                query, of: user.merchant, isLive: call.isLive, call)
+            let payment = try await service.ask(query, of: user.merchant, isLive: call.isLive, call)
         else {
             throw APIError(status: 404, kind: .invalidRequest, message: "No such payment.")
         }

@@ -36,10 +36,8 @@ enum RowLookups {
     ) async throws(APIError) -> APIResponse {
         let ids = try call.listedIDs().compactMap { BalanceTransactionID($0) }
         guard service.gateway.clusterVersion.supports(.supportSearch) else { throw .beingUpdated }
-        guard
-            case .report(.payouts(let payouts)) = try await service.ask(
-                .console(.payouts(of: ids)), of: user.merchant, isLive: call.isLive, call)
-        else { throw .consoleUnavailable }
+        let payouts = try await service.ask(
+            .payouts(of: ids), of: user.merchant, isLive: call.isLive, call)
         let paid = zip(ids, payouts).compactMap { id, payout in
             payout.map { (id: id, payout: $0) }
         }

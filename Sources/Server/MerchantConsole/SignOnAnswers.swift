@@ -186,9 +186,8 @@ enum SignOnAnswers {
         of merchant: MerchantID, _ service: isolated ConsoleService, _ call: ConsoleCall
     ) async throws(APIError) -> IdentityProvider? {
         guard service.gateway.clusterVersion.supports(.singleSignOn) else { return nil }
-        let id = RecordID(.identityProvider, merchant.stem)
-        let reply = try await service.ask(.record(id), of: merchant, call)
-        return if case .object(.identityProvider(let found)?) = reply { found } else { nil }
+        return try await service.ask(
+            .record(IdentityProvider.self, merchant.stem), of: merchant, call)
     }
 
     private static func redirectURI(of merchant: MerchantID, _ call: ConsoleCall) -> String {

@@ -14,7 +14,7 @@ import StateStore
 //               └─ start ─┴─ stopped
 
 /// Moves merchants from Stripe: copies their accounts, and hands their customers over.
-package actor MoverService: MoverRole {
+package actor MoverService: CommandService, CustomerDependent {
     package nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         loop.asUnownedSerialExecutor()
@@ -55,7 +55,8 @@ package actor MoverService: MoverRole {
         return source
     }
 
-    package func run(_ command: MoveCommand, in context: CommandContext) async -> CommandReply {
+    package func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply? {
+        guard case .move(let command) = command else { return nil }
         guard case .start(let order) = command else { return await context.commit(StopRun()) }
         let stored: Move? = await shard.replica.stored(context.owner.moveID.stem)
         let link: String
@@ -70,7 +71,20 @@ package actor MoverService: MoverRole {
         return reply
     }
 
-    package func review(_ id: CustomerID, of owner: MerchantMode) async {
+    package func lanes(for end: CustomerEnd, of owner: MerchantMode) async -> [Lane] {
+        await PersonalIDs(shard: shard, owner: owner).lanes(for: end)
+    }
+
+    package func facts(for end: CustomerEnd, of owner: MerchantMode) async -> [ShardEvent] {
+        await PersonalIDs(shard: shard, owner: owner).facts(for: end)
+    }
+
+    package func traces(of id: CustomerID, _ owner: MerchantMode) async -> CustomerTraces? {
+        await PersonalIDs(shard: shard, owner: owner).traces(of: id)
+    }
+
+    /// Has a customer that release 0.4.0 has cut over compared with Stripe.
+    package func upgrade(_ id: CustomerID, of owner: MerchantMode) async {
         // Without a credential the handover would stay due.
         guard await shard.replica.customer(id)?.details?.billing.seenAtSource.isEmpty == true,
             let move: Move = await shard.replica.stored(owner.moveID.stem),

@@ -38,9 +38,9 @@ extension Node {
             let page = ObjectPage(
                 kind: .all(kind), limit: min(100, count - found.count),
                 cursor: (found.last?.stem ?? start).map { .after($0) })
-            let reply = await router.answer(
+            let reply = await router.ask(
                 .objects(page), by: asker, deadline: loop.now + Self.requestTimeout)
-            guard case .objects(let records, let hasMore) = reply else { return nil }
+            guard case .success(let (records, hasMore)?) = reply else { return nil }
             found += records
             guard hasMore, !records.isEmpty else { break }
         }

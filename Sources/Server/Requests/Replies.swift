@@ -40,7 +40,7 @@ public enum QueryReply: Sendable {
 }
 
 /// Reasons why there is no outcome; nothing is stored under the key.
-public enum GatewayFailure: Hashable, Sendable {
+public enum GatewayFailure: Error, Hashable, Sendable {
     /// No leader, no quorum, or no certain commit before the deadline: retry with the same key.
     case unavailable
     /// The same key of the caller is in flight.

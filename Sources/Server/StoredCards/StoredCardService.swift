@@ -8,7 +8,8 @@ import Topology
 
 /// Looks after the cards that processors keep: brings them in, follows their changes, and removes
 /// those that the gateway has saved and no longer uses.
-package actor StoredCardService: StoredCardRole, AnsweringService {
+package actor StoredCardService: StoredCardRole, CommandService, CustomerDependent, AnsweringService
+{
     package nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         loop.asUnownedSerialExecutor()
@@ -42,8 +43,8 @@ package actor StoredCardService: StoredCardRole, AnsweringService {
         }
     }
 
-    package func run(_ command: StoredCardCommand, in context: CommandContext) async -> CommandReply
-    {
+    package func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply? {
+        guard case .storedCard(let command) = command else { return nil }
         shard.host.noteInUse(.cardReferences)
         switch command {
         case .bringIn(let link, let name, let billing, let metadata):
@@ -57,10 +58,16 @@ package actor StoredCardService: StoredCardRole, AnsweringService {
         }
     }
 
-    package func releasingCards(of owner: MerchantMode, _ customer: CustomerID?) async
-        -> [ShardEvent]
-    {
-        await CardReleases(shard: shard).order(for: owner, customer)
+    package func releasingCards(of owner: MerchantMode) async -> [ShardEvent] {
+        await CardReleases(shard: shard).order(for: owner, nil)
+    }
+
+    package func lanes(for _: CustomerEnd, of _: MerchantMode) -> [Lane] { [] }
+
+    package func facts(for end: CustomerEnd, of owner: MerchantMode) async -> [ShardEvent] {
+        // The other ends erase each card, which orders its removal.
+        guard case .deletion(let customer) = end else { return [] }
+        return await CardReleases(shard: shard).order(for: owner, customer)
     }
 
     package func answer(_ notice: CardNotice, deadline: MonotonicInstant) async -> CardReceipt? {

@@ -35,6 +35,8 @@ public struct Aging: Sendable {
     package var customer: CustomerID?
     /// The payment with whose changes it changes.
     package var payment: PaymentID?
+    /// The customer for whose sake it stays at any age, until that is deleted.
+    package var keeper: CustomerID?
 
     public static var sinceCreation: Aging { Aging() }
 }

@@ -69,9 +69,10 @@ extension Handover: StoredRecord {
 
     /// The customer's payments are at Stripe, so its periods count from the import.
     public var aging: Aging {
+        // Without it, the next copy would book Stripe's balance again.
         Aging(
             followsTestClock: true, isUnfinished: state != .atSource && state != .done,
-            uses: customer.stem)
+            uses: customer.stem, keeper: customer)
     }
 
     public var label: String { "handover of \(customer)" }

@@ -14,11 +14,11 @@ actor AssessmentStore: NodePart {
     /// From the leader of the operators' shard; nil when it does not answer.
     func assessments() async -> [AssessmentEntry]? {
         guard cluster.version.supports(.assessments) else { return [] }
-        let reply = await router.answer(
-            .record(AssessmentBook.id), by: MerchantAsker(merchant: .operators, isLive: false),
-            deadline: deadline)
-        guard case .object(let record) = reply else { return nil }
-        return record.flatMap(AssessmentBook.init(record:))?.entries ?? []
+        let reply = await router.ask(
+            .record(AssessmentBook.self, AssessmentBook.id.stem),
+            by: MerchantAsker(merchant: .operators, isLive: false), deadline: deadline)
+        guard case .success(let book) = reply else { return nil }
+        return book?.entries ?? []
     }
 
     /// From this node's replica of that shard, so that an idle node sends nothing; none without.

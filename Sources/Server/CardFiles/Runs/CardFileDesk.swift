@@ -71,12 +71,11 @@ package actor CardFileDesk: LoopActor {
         try requireVersion()
         let asker = MerchantAsker(merchant: owner.merchant, isLive: false)
         let deadline = loop.now + RunParts.timeout
-        let query = MerchantQuery.record(CardFileBook.id(of: owner.merchant))
-        guard case .object(let found) = await router.answer(query, by: asker, deadline: deadline)
+        let query = ShardQuery.record(CardFileBook.self, CardFileBook.id(of: owner.merchant).stem)
+        guard case .success(let book) = await router.ask(query, by: asker, deadline: deadline)
         else { throw .silentShard }
-        if case .cardFiles(let book)? = found { return book.side(isLive: owner.isLive) }
-        guard
-            case .object(let account) = await router.answer(.account, by: asker, deadline: deadline)
+        if let book { return book.side(isLive: owner.isLive) }
+        guard case .success(let account) = await router.ask(.account, by: asker, deadline: deadline)
         else { throw .silentShard }
         guard account != nil else {
             throw RunFault(

@@ -37,7 +37,7 @@ struct ChangeAccount: RecordCommand {
             return .reply(.failure(.unavailable))
         }
         for owner in [true, false].map({ MerchantMode(merchant: id, isLive: $0) }) {
-            facts += await shard.storedCards?.releasingCards(of: owner, nil) ?? []
+            facts += await shard.storedCards?.releasingCards(of: owner) ?? []
         }
         return try .storing(.account(next), after: facts)
     }

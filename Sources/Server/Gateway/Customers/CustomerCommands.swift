@@ -73,7 +73,7 @@ package struct DeleteCustomer: RecordCommand {
 
     package func lanes(in context: CommandContext) async -> [Lane] {
         [.customer(id), .settings(context.merchant)]
-            + (await context.shard.billing?.lanes(ending: id, of: context.owner) ?? [])
+            + (await context.shard.services.lanes(for: .deletion(id), of: context.owner))
     }
 
     package func decide(in context: CommandContext) async throws(Refusal) -> Change {
@@ -88,9 +88,8 @@ package struct DeleteCustomer: RecordCommand {
         if await context.replica.isHeld([id.stem], of: context.merchant) {
             throw .object(.privacy(.legalHold))
         }
-        let facts = await context.shard.storedCards?.releasingCards(of: context.owner, id)
-        let ended = await context.shard.billing?.facts(ending: id, of: context.owner)
-        return try .storing(deleted, after: (ended ?? []) + (facts ?? []))
+        let facts = await context.shard.services.facts(for: .deletion(id), of: context.owner)
+        return try .storing(deleted, after: facts)
     }
 }
 

@@ -40,16 +40,8 @@ package protocol SetupRole: ShardService {
 
 /// The service for the cards that processors keep.
 package protocol StoredCardRole: ShardService {
-    func run(_ command: StoredCardCommand, in context: CommandContext) async -> CommandReply
-    /// The facts that release the cards of a customer or, without one, all cards of the owner.
-    func releasingCards(of owner: MerchantMode, _ customer: CustomerID?) async -> [ShardEvent]
-}
-
-/// The service that moves a merchant from Stripe.
-package protocol MoverRole: ShardService {
-    func run(_ command: MoveCommand, in context: CommandContext) async -> CommandReply
-    /// Has a customer that release 0.4.0 has cut over compared with Stripe.
-    func review(_ id: CustomerID, of owner: MerchantMode) async
+    /// The facts that release all cards of an owner whose account is closed.
+    func releasingCards(of owner: MerchantMode) async -> [ShardEvent]
 }
 
 /// The service of subscriptions and invoices.
@@ -64,15 +56,9 @@ package protocol BillingRole: ShardService {
     /// precedes an entry without participants: a new leader gets that entry's cause again, and
     /// would never learn of a step that had to follow it.
     func recount(_ payment: Payment) async
-    /// Runs a command that the gateway leaves to it; nil for any other.
-    func run(_ command: ObjectCommand, in context: CommandContext) async -> CommandReply?
     func answer(_ preview: InvoicePreview, of owner: MerchantMode) async -> QueryReply
     /// The facts that retry a customer's failed invoices, if this version has a new default method.
     func facts(retrying customer: Customer, beside facts: [ShardEvent]) async -> [ShardEvent]
-    /// The facts that end a customer's billing, for the entry that deletes or erases it.
-    func facts(ending customer: CustomerID, of owner: MerchantMode) async -> [ShardEvent]
-    /// The lanes of those facts.
-    func lanes(ending customer: CustomerID, of owner: MerchantMode) async -> [Lane]
 }
 
 extension ShardGateway {

@@ -206,11 +206,12 @@ package actor MerchantActor: LoopActor {
         case .edit(.deleteCustomer(let id)): change = DeleteCustomer(id: id)
         case .edit(let edit): change = EditRecord(edit: edit)
         case .team(let command): change = ChangeTeam(command: command)
+        case .catalog(let command): change = ChangeCatalog(command: command)
         case .rules(let rules): change = ChangeRules(change: rules)
         case .lists(let lists): change = ChangeValueLists(change: lists)
         case .createCustomer(let update, _) where update.billing != CustomerBillingUpdate(),
             .updateCustomer(_, let update) where update.billing != CustomerBillingUpdate():
-            return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
+            return await shard.services.run(command, in: context)
         case .createCustomer(let update, let source):
             change = CreateCustomer(update: update, source: source)
         case .updateCustomer(let id, let update): change = UpdateCustomer(id: id, update: update)
@@ -231,13 +232,8 @@ package actor MerchantActor: LoopActor {
             return await ChangeOAuth(change: oauth, client: client).run(in: context)
         case .spend(let use, let start, let end):
             return await ProofUse(use: use, start: start, end: end).store(under: key, in: shard)
-        case .storedCard(let command):
-            return await shard.storedCards?.run(command, in: context) ?? .failure(.unavailable)
-        case .move(let command):
-            let mover = shard.services.first((any MoverRole).self)
-            return await mover?.run(command, in: context) ?? .failure(.unavailable)
-        case .catalog, .terms, .billing, .portal:
-            return await shard.billing?.run(command, in: context) ?? .failure(.unavailable)
+        case .storedCard, .move, .terms, .billing, .portal:
+            return await shard.services.run(command, in: context)
         case .money(let command): return await passToTreasury(command, request, key)
         }
         return await context.commit(change)

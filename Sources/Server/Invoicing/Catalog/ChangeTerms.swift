@@ -3,17 +3,6 @@ import Gateway
 import Payments
 import Primitives
 
-extension ObjectCommand {
-    /// Runs a command about the catalog or the terms of billing; nil for any other.
-    func runInCatalog(_ context: CommandContext) async -> CommandReply? {
-        switch self {
-        case .catalog(let command): await context.commit(ChangeCatalog(command: command))
-        case .terms(let command): await context.commit(ChangeTerms(command: command))
-        default: nil
-        }
-    }
-}
-
 /// A command about coupons, promotion codes, tax rates, test clocks or the billing settings.
 struct ChangeTerms: RecordCommand {
     let command: TermsCommand

@@ -17,8 +17,8 @@ package struct ErasureScope: Sendable {
         var rows: [AggregateKey] = []
         /// The same for copies of files. Only payments lead to them, so that they go first.
         var fileRows: [AggregateKey] = []
-        /// The findings of a move with a personal imported id, and then the alias that has it.
-        var nameRows: [AggregateKey] = []
+        /// The rows that services have named as `CustomerTraces`.
+        var traceRows: [AggregateKey] = []
         /// Objects that need their card.
         package var open: [PrivacyObstacle] = []
         /// All objects in the scope, erased ones too, and the events with copies of them.
@@ -35,7 +35,7 @@ package struct ErasureScope: Sendable {
                 self.rows.filter { $0.kind.policy.step == step }
             }
             return rows(at: .mentions) + fileRows + [.owner, .objects, .copies].flatMap(rows)
-                + nameRows
+                + traceRows
         }
 
         /// A legal hold on any of these forbids the erasure.

@@ -138,10 +138,7 @@ package actor ErasureService: AnsweringService {
             let items = await shard.lists.items(with: findings.values.union(imported), of: owner)
             let found = findings.objects.union(items)
             if found.isSubset(of: scope.objects) {
-                for stem in stems {
-                    guard let name = names[stem] else { continue }
-                    await add(name, of: stem, owner, to: &findings)
-                }
+                for stem in stems { await addTraces(of: stem, owner, to: &findings) }
                 return shard.hasEnded ? nil : findings
             }
             scope.objects.formUnion(found)
@@ -149,23 +146,18 @@ package actor ErasureService: AnsweringService {
         return nil
     }
 
-    /// Adds the rows with a customer's imported id, if that is personal.
-    private func add(
-        _ name: String, of stem: IdentifierStem, _ owner: MerchantMode,
-        to findings: inout ErasureScope.Findings
+    private func addTraces(
+        of stem: IdentifierStem, _ owner: MerchantMode, to findings: inout ErasureScope.Findings
     ) async {
-        guard Alias.isPersonal(customer: name), shard.host.clusterVersion.supports(.adoptionFacts)
-        else { return }
-        let handover: Handover? = await replica.stored(stem)
-        switch handover?.state {
-        // Its calls to Stripe need the id.
-        case .marking?, .returning?:
+        for service in shard.services.customerDependents {
+            guard let traces = await service.traces(of: CustomerID(stem: stem), owner) else {
+                continue
+            }
+            findings.traceRows += traces.rows
+            guard traces.areInUse else { continue }
             let object = PersonalObject(.record(.customer), stem, isLive: owner.isLive)
             findings.open.append(PrivacyObstacle(.unfinished, object))
-        case .atSource?, .promised?, .done?, nil: break
         }
-        findings.nameRows += await replica.findings(naming: [name], of: owner)
-        findings.nameRows.append(.record(RecordID(.alias, stem), in: shard.group))
     }
 
     private func search(_ scope: ErasureScope) async -> ErasureScope.Findings? {
@@ -190,34 +182,18 @@ package actor ErasureService: AnsweringService {
         let id = owner.merchant
         var rest = rows[...]
         while case let keys = Self.nextEntry(from: &rest), !keys.isEmpty {
-            let customer = keys.first { $0.kind == .customer }
-                .flatMap { IdentifierStem($0.id) }.map { CustomerID(stem: $0) }
+            let end = CustomerEnd.erasure(Array(keys))
             let standings = await replica.standings(ofRows: keys)
-            let aliases = keys.filter { $0.kind == AggregateKind(RecordKind.alias) }
             let isDone: Bool? = await shard.lanes.holding {
-                var lanes = await replica.lanes(ofRows: Array(keys) + standings) + [.settings(id)]
-                if let customer, let billing = shard.billing {
-                    lanes += await billing.lanes(ending: customer, of: owner)
-                }
-                if !aliases.isEmpty, let move: Move = await replica.stored(owner.moveID.stem) {
-                    lanes.append(Lane(of: .move(move)))
-                }
-                return lanes
+                let own = await replica.lanes(ofRows: Array(keys) + standings) + [.settings(id)]
+                return await own + shard.services.lanes(for: end, of: owner)
             } _: {
                 if await replica.isHeld(stems, of: id) { return false }
-                var facts: [ShardEvent] = []
                 // The next search erases the copies in the events of these facts.
-                if let customer, let billing = shard.billing {
-                    facts = await billing.facts(ending: customer, of: owner)
-                }
+                var facts = await shard.services.facts(for: end, of: owner)
                 let names = keys.map { RowName($0) }
                 facts += await shard.screener.forgetting(names) + [.erased(names)]
                 if !standings.isEmpty { facts.append(.removed(standings.map { RowName($0) })) }
-                if !aliases.isEmpty, let move: Move = await replica.stored(owner.moveID.stem),
-                    let next = move.erasing(aliases.compactMap { IdentifierStem($0.id) })
-                {
-                    facts.append(.recordChanged(.move(next), told: nil))
-                }
                 return await shard.proposeCertainly(facts) ? true : nil
             }
             guard isDone == true else { return isDone }
@@ -228,7 +204,7 @@ package actor ErasureService: AnsweringService {
         return true
     }
 
-    /// At most one customer, as its entry also ends all its subscriptions.
+    /// At most one customer, as its entry also has the facts of all its dependents.
     private static func nextEntry(
         from rows: inout ArraySlice<AggregateKey>
     ) -> ArraySlice<AggregateKey> {
@@ -237,52 +213,5 @@ package actor ErasureService: AnsweringService {
         let keys = most[..<(second ?? most.endIndex)]
         rows = rows[keys.endIndex...]
         return keys
-    }
-}
-
-extension Replica<GatewayMachine> {
-    /// The rows of a move's findings that have one of these customers' imported ids.
-    func findings(naming names: Set<String>, of owner: MerchantMode) async -> [AggregateKey] {
-        var portions = keyedPortions(AggregateKind(RecordKind.moveFinding)) { keys, rows in
-            zip(keys, rows).compactMap { key, row -> AggregateKey? in
-                guard case .record(.moveFinding(let one)) = row, one.owner == owner,
-                    one.object == .customer && names.contains(one.foreign)
-                        || names.contains(one.detail ?? "")
-                else { return nil }
-                return key
-            }
-        }
-        var found: [AggregateKey] = []
-        while let keys = await portions.next() { found += keys }
-        return found
-    }
-}
-
-extension Move {
-    /// The next version, whose shares have these customers' native ids. Nil if none names them.
-    func erasing(_ stems: [IdentifierStem]) -> Move? {
-        func shown(_ id: String) -> String {
-            let stem = owner.stem(ofImported: id)
-            return stems.contains(stem) ? CustomerID(stem: stem).description : id
-        }
-        func erased(_ kind: Kind) -> Kind {
-            switch kind {
-            case .cutOver(.customers(let ids)): .cutOver(.customers(ids.map(shown).sorted()))
-            case .back(.customers(let ids)): .back(.customers(ids.map(shown).sorted()))
-            case .copy, .cutOver(.percent), .back(.percent): kind
-            }
-        }
-        let old = run.order
-        var order = MoveOrder(kind: erased(old.kind), isDry: old.isDry, origin: old.origin)
-        (order.link, order.trustsMarkers) = (old.link, old.trustsMarkers)
-        (order.oldEndpoint, order.endpoint) = (old.oldEndpoint, old.endpoint)
-        var next = self
-        next.run = Run(number: run.number, order: order, started: run.started)
-        (next.run.maker, next.run.state, next.run.phase) = (run.maker, run.state, run.phase)
-        (next.run.cursor, next.run.report) = (run.cursor, run.report)
-        next.finished = finished.map { .init(kind: erased($0.kind), at: $0.at, report: $0.report) }
-        guard next != self else { return nil }
-        next.version += 1
-        return next
     }
 }

@@ -33,7 +33,9 @@ package struct AgingObject: Sendable {
     /// The customer of an open claim or contract, whose deletion ends that.
     package var party: CustomerID?
     /// The invoice that an unpaid payment is for. The payment is open as long as that.
-    package var claim: InvoiceID?
+    var claim: RecordID?
+    /// As `Aging.keeper`.
+    var keeper: CustomerID?
     /// Whether it stays for its customer's sake, without keeping that customer.
     package var outlastsPeriods = false
     var lane = Lane.treasury
@@ -102,7 +104,9 @@ package struct AgingObject: Sendable {
         (anchors, mailbox) = ([payment.id.stem], payment.id)
         let details = payment.terms.details
         uses = [details.session?.stem, details.invoice?.stem].compactMap { $0 }
-        if payment.amountReceived == 0 { claim = details.invoice }
+        if payment.amountReceived == 0 {
+            claim = details.invoice.map { RecordID(.invoice, $0.stem) }
+        }
         weight = payment.version
     }
 
@@ -120,6 +124,7 @@ package struct AgingObject: Sendable {
         (owner, lastUsed) = (header.owner, max(header.created, aging.lastUsed ?? header.created))
         (isOpen, isStamped) = (header.isOpen || aging.isUnfinished, !aging.followsTestClock)
         if aging.awaitsParties { party = header.person?.customer }
+        keeper = aging.keeper
         anchors = [header.stem, aging.customer?.stem].compactMap { $0 }
         (uses, mailbox) = (aging.uses.map { [$0] } ?? [], aging.payment)
         if aging.customer != nil { erasedBy = [.customers] }

@@ -111,14 +111,12 @@ actor RetentionPass: LoopActor {
         if let source = shard.options.sources.first(where: { $0.name == object.source }) {
             object.owner = MerchantMode(merchant: .operators, isLive: source.isLive)
         }
-        if let id = object.claim, let invoice: Invoice = await replica.stored(id.stem),
-            invoice.aging.awaitsParties
+        if let id = object.claim, let record = await replica.record(id), record.aging.awaitsParties
         {
-            object.party = invoice.customer
+            object.party = record.header.person?.customer
         }
-        if object.key.kind == AggregateKind(.handover), let stem = object.uses.first {
-            // Without it, the next copy would book Stripe's balance again.
-            object.outlastsPeriods = await replica.customer(CustomerID(stem: stem))?.details != nil
+        if let id = object.keeper {
+            object.outlastsPeriods = await replica.customer(id)?.details != nil
         }
         guard object.endsWithAccount || object.party != nil else { return }
         let closed = await replica.account(object.owner.merchant)?.closed
@@ -198,13 +196,9 @@ actor RetentionPass: LoopActor {
     private func commitInLanes(_ batch: [AgingObject]) async -> Bool {
         if batch[0].lane == .objects {
             return await shard.lanes.holding {
-                var lanes = await replica.lanes(ofRows: batch.map(\.key))
-                if await !personalAliases(of: batch.map(\.key)).isEmpty,
-                    let move: Move = await replica.stored(batch[0].owner.moveID.stem)
-                {
-                    lanes.append(Lane(of: .move(move)))
-                }
-                return lanes
+                let rows = batch.map(\.key)
+                return await replica.lanes(ofRows: rows)
+                    + shard.services.lanes(for: .expiry(rows), of: batch[0].owner)
             } _: {
                 await commit(batch)
             }
@@ -229,34 +223,6 @@ actor RetentionPass: LoopActor {
         return isDone
     }
 
-    /// The personal imported ids of the customers among these rows.
-    private func personalAliases(of keys: [AggregateKey]) async -> [Alias] {
-        guard shard.host.clusterVersion.supports(.adoptionFacts) else { return [] }
-        var aliases: [Alias] = []
-        for key in keys where key.kind == .customer {
-            guard let stem = IdentifierStem(key.id), stem.isMarked,
-                let alias: Alias = await replica.stored(stem),
-                Alias.isPersonal(customer: alias.foreign)
-            else { continue }
-            aliases.append(alias)
-        }
-        return aliases
-    }
-
-    /// Takes these ids out of their aliases, the findings and the move's shares.
-    private func erasure(of aliases: [Alias], _ owner: MerchantMode) async -> [ShardEvent] {
-        guard !aliases.isEmpty else { return [] }
-        var rows = await replica.findings(naming: Set(aliases.map(\.foreign)), of: owner)
-        for alias in aliases { rows.append(.record(RecordID(.alias, alias.stem), in: shard.group)) }
-        var facts: [ShardEvent] = [.erased(rows.map(RowName.init))]
-        if let move: Move = await replica.stored(owner.moveID.stem),
-            let next = move.erasing(aliases.map(\.stem))
-        {
-            facts.append(.recordChanged(.move(next), told: nil))
-        }
-        return facts
-    }
-
     private func commit(_ batch: [AgingObject]) async -> Bool {
         let (owner, before) = (batch[0].owner, counts)
         var (record, sums) = (await replica.sweepRecord(), await replica.carried(of: owner))
@@ -277,7 +243,7 @@ actor RetentionPass: LoopActor {
             record.movements.add(aggregate, lastUsed: object.lastUsed)
             carries = true
         }
-        var facts = await erasure(of: personalAliases(of: erased + removed), owner)
+        var facts = await shard.services.facts(for: .expiry(erased + removed), of: owner)
         if !erased.isEmpty { facts.append(.erased(erased.map(RowName.init))) }
         if !removed.isEmpty { facts.append(.removed(removed.map(RowName.init))) }
         if carries, let cutoff = judge.cutoff(of: .payments) {

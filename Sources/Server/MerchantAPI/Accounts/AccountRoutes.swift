@@ -96,12 +96,8 @@ enum AccountRoutes {
 
 extension MerchantReader {
     func shownAccount() async throws(APIError) -> ShownAccount {
-        var plan: PayoutPlan?
-        if clusterVersion.supports(.settlement),
-            case .plan(let found)? = try await record(.plan)
-        {
-            plan = found
-        }
+        let plan: PayoutPlan? =
+            clusterVersion.supports(.settlement) ? try await ask(ShardQuery.plan) : nil
         var shown = ShownAccount(id: caller.merchant, name: caller.name, plan: plan)
         if clusterVersion.supports(.accounts), let account = try await ask(.account) {
             shown = ShownAccount(account, plan: plan)

@@ -90,13 +90,11 @@ package actor MerchantAccounts: NodePart {
     /// An account; nil when there is none, and an obstacle where that is not known.
     package func account(_ merchant: MerchantID) async -> Result<Account?, AccountFailure> {
         let asker = MerchantAsker(merchant: merchant, isLive: false)
-        switch await router.answer(
-            .account, by: asker, deadline: deadline)
-        {
-        case .object(.account(let account)?): return .success(account)
-        case .object(nil):
+        switch await router.ask(.account, by: asker, deadline: deadline) {
+        case .success(let account?): return .success(account)
+        case .success(nil):
             return .success(await adopt(node.fileAccounts.filter { $0.merchant == merchant }).first)
-        default: return .failure(AccountFailure())
+        case .failure: return .failure(AccountFailure())
         }
     }
 
@@ -151,8 +149,8 @@ package actor MerchantAccounts: NodePart {
                     kind: .all(.account), limit: 100, cursor: cursor.map { .after($0) },
                     createdThrough: last?.created.seconds)
                 let asker = MerchantAsker(merchant: asked, isLive: false)
-                let reply = await router.answer(.objects(page), by: asker, deadline: deadline)
-                guard case .objects(let records, let hasMore) = reply else { return nil }
+                let reply = await router.ask(.objects(page), by: asker, deadline: deadline)
+                guard case .success(let (records, hasMore)?) = reply else { return nil }
                 let read = records.compactMap { Account(record: $0) }
                 let new = read.filter { account in
                     last.map { place(account) < place($0) } != false && matches(account)

@@ -183,9 +183,8 @@ package actor MoneyOperations: NodePart {
         guard account != nil || node.fileAccounts.contains(where: { $0.merchant == owner.merchant })
         else { throw .noSuchMerchant }
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
-        let reply = await router.answer(
-            .money(.plan), by: asker, deadline: deadline)
-        guard case .object(.money(.plan(let plan))?) = reply else { throw .noLeader }
+        let reply = await router.ask(.plan, by: asker, deadline: deadline)
+        guard case .success(let plan) = reply else { throw .noLeader }
         return plan
     }
 
@@ -193,9 +192,8 @@ package actor MoneyOperations: NodePart {
     package func heldFunds(of owner: MerchantMode) async throws(MoneyObstacle) -> [HeldFunds]? {
         guard cluster.version.supports(.heldFunds) else { return nil }
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
-        let reply = await router.answer(
-            .console(.heldFunds), by: asker, deadline: deadline)
-        guard case .report(.heldFunds(let held)) = reply else { throw .noLeader }
+        let reply = await router.ask(.heldFunds, by: asker, deadline: deadline)
+        guard case .success(let held) = reply else { throw .noLeader }
         return held
     }
 

@@ -145,26 +145,6 @@ extension CheckoutQuery: BinaryCodable {
         }
     }
 
-    /// Whether the reply is of the query's kind, and shows only what `owner` has asked for.
-    func isAnswered(by reply: QueryReply, of owner: MerchantMode) -> Bool {
-        switch (self, reply) {
-        case (.record, .object(nil)), (.view, .object(nil)), (.list, .noSuchObject): true
-        case (.withLines, .object(nil)), (.viewWithCode, .object(nil)): true
-        case (.withLines(let stem), .object(.checkout(let record)?)):
-            record.owner == owner && record.lineStem == stem
-        case (.record(let subject), .object(.checkout(let record)?)):
-            record.owner == owner && CheckoutSubject(record) == subject
-        case (.view(let subject), .checkout(let view)),
-            (.viewWithCode(let subject, _), .checkout(let view)):
-            view.record.owner == owner && CheckoutSubject(view.record) == subject
-        case (.list(let page), .objects(let records, _)):
-            records.count <= page.limit
-                && records.allSatisfy {
-                    if case .checkout(let record) = $0 { record.owner == owner } else { false }
-                }
-        default: false
-        }
-    }
 }
 
 extension CheckoutPage: BinaryCodable {

@@ -2,7 +2,7 @@ public import Payments
 public import Primitives
 
 /// A command about a merchant's object other than a payment. All but edits read or change several
-/// rows, and are decided in their feature's folder of the gateway.
+/// rows, and are decided in their feature's folder of the gateway or by a `CommandService`.
 public indirect enum ObjectCommand: Sendable {
     case edit(RecordEdit)
     /// Of an operator.

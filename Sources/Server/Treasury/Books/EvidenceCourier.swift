@@ -26,7 +26,7 @@ struct EvidenceCourier {
         var isDone = true
         for due in all {
             guard let client = clients.first(where: { $0.source == due.source }),
-                case .payment(let payment?) = await ask(.payment(due.submission.payment), due)
+                let payment = await ask(.payment(due.submission.payment), due)
             else { continue }
             let dispute = payment.disputes[due.submission.dispute]
             var refusal: String?
@@ -50,13 +50,10 @@ struct EvidenceCourier {
         var files: [DisputeEvidence.File] = []
         for entry in dispute.evidence {
             guard let id = entry.evidenceFile else { continue }
-            guard case .object(.money(.file(let file))?) = await ask(.money(.file(id)), due) else {
-                return nil
-            }
+            guard let file = await ask(.file(id), due) else { return nil }
             var bytes: [UInt8] = []
             for piece in stride(from: 0, to: file.pieceCount, by: MoneyCommand.pieceCountMax) {
-                guard case .contents(let more) = await ask(.money(.contents(id, piece: piece)), due)
-                else { return nil }
+                guard let more = await ask(.contents(id, piece: piece), due) else { return nil }
                 bytes += more
             }
             files.append(DisputeEvidence.File(field: entry.key, format: file.format, bytes: bytes))
@@ -66,8 +63,12 @@ struct EvidenceCourier {
             texts: dispute.evidence.filter { $0.evidenceFile == nil }, files: files)
     }
 
-    private func ask(_ query: MerchantQuery, _ due: DueSubmission) async -> QueryReply {
+    /// Nil also without an answer.
+    private func ask<Object: Sendable>(_ query: ShardQuery<Object?>, _ due: DueSubmission) async
+        -> Object?
+    {
         let asker = MerchantAsker(merchant: due.owner.merchant, isLive: due.owner.isLive)
-        return await shard.answer(query, by: asker, deadline: deadline)
+        let reply = await shard.answer(query.message, by: asker, deadline: deadline)
+        return try? query.result(of: reply, for: asker).get()
     }
 }

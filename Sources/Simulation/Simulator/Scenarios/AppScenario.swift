@@ -134,11 +134,11 @@ private struct AppDesk {
         try desk.wait("a list") {
             let reply = AppReply()
             anyNode().begin { [owner] node in
-                let answer = await node.service.gateway.answer(
+                let answer = await node.service.gateway.ask(
                     .objects(ObjectPage(kind: .all(kind), limit: 100)),
                     by: MerchantAsker(merchant: owner.merchant, isLive: false),
                     deadline: node.service.loop.now + .seconds(25))
-                if case .objects(let found, _) = answer { reply.records = found }
+                if case .success(let page?) = answer { reply.records = page.items }
                 reply.isDone = true
             }
             records = try wait(for: reply).records
