@@ -46,6 +46,16 @@ struct TidyTests {
         #expect(naming.map(\.path) == [])
     }
 
+    @Test("a changed page or language does not compile the API")
+    func pages() {
+        let above = dependents(of: "CLanguages")
+        #expect(above.isSuperset(of: ["PayerPages", "Node", "Edge"]))
+        #expect(above.isDisjoint(with: ["MerchantAPI", "MerchantConsole"]))
+        let pages = files.filter { $0.room == "MerchantAPI" && $0.text.mentions("<!doctype") }
+        let names = pages.compactMap { $0.path.split(separator: "/").last }
+        #expect(names == ["HomePage.swift", "ReferencePage.swift"])
+    }
+
     /// The targets that import `module`, also through others.
     private func dependents(of module: String) -> Set<String> {
         var importers: [String: Set<String>] = [:]
