@@ -72,6 +72,7 @@ struct Walk {
     var currencies = AcquirerCurrencies.standard
     var clusterVersion = SupportedVersions.current.newest
     var arrangement: Arrangement?
+    var mayRepeatLost = false
     /// The acquirer's host, as the messages leave it.
     var host = HostModel()
 
@@ -91,7 +92,7 @@ struct Walk {
             now: now, link: link, fees: fees, offer: offer, refundMaximum: refundMaximum,
             currencies: currencies,
             clusterVersion: clusterVersion)
-        context.arrangement = arrangement
+        (context.arrangement, context.mayRepeatLost) = (arrangement, mayRepeatLost)
         return context
     }
 

@@ -53,7 +53,9 @@ import Testing
 
     @Test("only an earlier attempt since the opening is the copy's own use of a key")
     func ownUse() throws {
-        let again = confirmed().after(
+        var copy = confirmed()
+        copy.mayRepeatLost = true
+        let again = copy.after(
             .unanswered(Self.first, .timedOut), .effectAcknowledged(number: 0),
             .confirm(method: Fixture.visa))
         let (payment, sent) = (again.payment, again.payment.attempts[0].created)

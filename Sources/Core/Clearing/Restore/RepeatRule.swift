@@ -27,7 +27,8 @@ import Primitives
 //   7  Held if another card with these digits has claimed it. An invoice ignores other claimed
 //      charges, those without money, and those from before it could be paid.
 //   8  The lost entries may have changed its card and its amount. Only an old invoice waits, or is
-//      held by a charge that does not name it.
+//      held by a charge that does not name it. One that bills a debt or old pending items is
+//      asked again as the old invoice, without clues, with which the original may have done so.
 //   9  Unclaimed if the session itself may be lost, so that its amount is unknown.
 //
 // After a recovery without the archive's log, nothing tells the fate of an old deferral. It fails,

@@ -55,11 +55,7 @@ struct LostSales {
         for merchant in await AdoptionClerk(shard).merchants() {
             for isLive in [false, true] where shard.holds(merchant.stem.slot) && !shard.hasEnded {
                 let owner = MerchantMode(merchant: merchant, isLive: isLive)
-                let doubts = shard.window.all.filter { $0.isLive == isLive }
-                guard let from = doubts.map(\.from).min(), let end = doubts.map(\.end).max()
-                else { continue }
-                let first = from.milliseconds - Doubt.marginMilliseconds
-                let last = end.milliseconds + Doubt.marginMilliseconds
+                guard let (first, last) = lostTime(isLive: isLive) else { continue }
                 let life = CheckoutSession.lifetimeSeconds.upperBound * 1000
                 var unpaid = await settleSessions(of: owner, created: first - life...last)
                 if !unpaid.areSettled { isDone = false }
@@ -107,13 +103,42 @@ struct LostSales {
                     source: payment.attempts.last?.trace.link ?? "", subject: "\(id)",
                     detail: "the restore has lost its order, which may be undelivered: "
                         + "have \(payment.merchant) find the order, "
-                        + "and deliver it, create its subscription, or refund the payment",
+                        + "and deliver it, create its subscription, or refund the payment; "
+                        + "a debt or an invoice item that it has paid must not be billed again",
                     since: now)
             }
         }
         guard !breaks.isEmpty else { return }
         let rows = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
         _ = await shard.proposeCertainly([.stored(rows)])
+    }
+
+    /// The merchant's adopted charges that name no order. It reads all payments of their time.
+    func charges(of owner: MerchantMode) async -> [PaymentID] {
+        guard let (first, last) = lostTime(isLive: owner.isLive) else { return [] }
+        return await all(.payment, of: owner, created: first...last) {
+            guard case .payment(let row) = $0, row.payment.isUnclaimed else { return nil }
+            return row.payment.id
+        }
+    }
+
+    /// The charge, while neither an invoice nor the end of its break explains it. One without a
+    /// break counts for as long as the search lasts.
+    func unexplained(_ id: PaymentID, isSearching: Bool) async -> Payment? {
+        let found = await shard.replica.clearingBreak(id.unclaimedBreak)
+        guard found.map({ $0.resolution == nil }) ?? isSearching,
+            let payment = await shard.replica.payment(id), payment.isUnclaimed,
+            await !InvoicePayment(shard).isTaken(payment)
+        else { return nil }
+        return payment
+    }
+
+    private func lostTime(isLive: Bool) -> (first: Int64, last: Int64)? {
+        let doubts = shard.window.all.filter { $0.isLive == isLive }
+        guard let from = doubts.map(\.from).min(), let end = doubts.map(\.end).max()
+        else { return nil }
+        let first = min(from, end).milliseconds - Doubt.marginMilliseconds
+        return (first, end.milliseconds + Doubt.marginMilliseconds)
     }
 
     private func settleSessions(of owner: MerchantMode, created: ClosedRange<Int64>) async -> Unpaid
@@ -182,7 +207,7 @@ extension CheckoutSession {
 }
 
 extension Payment {
-    var isUnclaimed: Bool {
+    fileprivate var isUnclaimed: Bool {
         hasPayersMoney && terms.details.invoice == nil && terms.details.session == nil
             && isAdopted
     }

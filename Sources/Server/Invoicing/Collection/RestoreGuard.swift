@@ -24,12 +24,14 @@ actor RestoreGuard: LoopActor {
     private var unclaimed: [PaymentID: Timestamp] = [:]
     /// By `isLive`.
     private var lineChecks: [Bool: (hasAny: Bool, at: MonotonicInstant)] = [:]
+    /// The results of `LostSales.charges`.
+    private var searches: [MerchantMode: (charges: [PaymentID], at: MonotonicInstant)] = [:]
 
     /// Twice the scheduler's longest backoff: every waiting invoice has had its turn to claim.
     static let claimMilliseconds: Int64 = 600_000
     /// Twice the time of the slowest records. An invoice is held then, so that its merchant knows.
     private static let waitMilliseconds = 14 * CivilDay.milliseconds
-    /// Reading all open breaks for each invoice of a night would take too long.
+    /// Reading all breaks or lost payments for each invoice of a night would take too long.
     private static let lineCheckLifetime = Duration.seconds(5)
 
     init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
@@ -38,7 +40,10 @@ actor RestoreGuard: LoopActor {
         -> Verdict
     {
         guard let doubt = shard.window.newest(isLive: payment.isLive) else { return .clear }
-        let verdict = await ruling(on: invoice, payment, method, doubt)
+        var verdict = await ruling(on: invoice, payment, method, doubt)
+        if verdict == .send, await billsOldDebt(invoice, doubt) {
+            verdict = await ruling(onDebtOf: invoice, doubt)
+        }
         let now = shard.clock.now(isLive: payment.isLive)
         switch verdict {
         // A split may have taken the rows away.
@@ -85,6 +90,51 @@ actor RestoreGuard: LoopActor {
             rule.verdict(on: own, among: [$0]) != .send
         }
         return other.map { rule.verdict(on: own, among: [$0]) } ?? verdict
+    }
+
+    /// Whether the copy has put a debt or pending items on it, which the original may have
+    /// collected with an invoice that the archive lacks.
+    private func billsOldDebt(_ invoice: Invoice, _ doubt: Doubt) async -> Bool {
+        guard invoice.testClock == nil, !invoice.isRequested(after: doubt),
+            let finalized = invoice.finalization?.at, finalized >= doubt.oldestEnd
+        else { return false }
+        if invoice.amountDue > invoice.total { return true }
+        var sum: Int64 = 0
+        for line in invoice.lines where invoice.created >= doubt.oldestEnd {
+            guard let id = line.item, let item: InvoiceItem = await shard.replica.stored(id.stem),
+                item.created < doubt.end
+            else { continue }
+            sum += line.billed.amount
+        }
+        return sum > 0
+    }
+
+    /// Asks for that lost invoice, of which only the merchant is known.
+    private func ruling(onDebtOf invoice: Invoice, _ doubt: Doubt) async -> RepeatVerdict {
+        let (owner, sales) = (invoice.owner, LostSales(shard))
+        let isSearching =
+            shard.clock.now(isLive: owner.isLive)
+            < doubt.end.advanced(byMilliseconds: LostSales.searchMilliseconds)
+        let rule = LostCharges(shard).rule(for: .invoice, of: owner, age: .old)
+        let own = ChargeClues(owner: owner)
+        guard rule.verdictWithoutCharges == .send else { return rule.verdictWithoutCharges }
+        if isSearching, await hasLinesWithoutMerchant(doubt) {
+            searches = [:]
+            return rule.verdict(on: own, among: [ChargeClues()])
+        }
+        var search = searches[owner]
+        if search.map({ loop.now >= $0.at + Self.lineCheckLifetime }) ?? true {
+            search = (await sales.charges(of: owner), loop.now)
+            searches[owner] = search
+        }
+        for id in search?.charges ?? [] {
+            guard let charge = await sales.unexplained(id, isSearching: isSearching),
+                charge.terms.amount.currency == invoice.currency
+            else { continue }
+            let verdict = rule.verdict(on: own, among: [ChargeClues(charged: charge)])
+            if verdict != .send { return verdict }
+        }
+        return .send
     }
 
     /// Whether a counterpart has a charge that waits for an operator to name its merchant. Its
@@ -136,7 +186,7 @@ extension Invoice {
     }
 
     /// The original has made the attempts that were requested before the restored moment.
-    private func isRequested(after doubt: Doubt) -> Bool {
+    fileprivate func isRequested(after doubt: Doubt) -> Bool {
         guard case .requested(let attempt) = collection, !attempt.isAutomatic, let due
         else { return false }
         return due >= doubt.end

@@ -4,6 +4,7 @@ extension WorkloadSpec {
         options: [
             PlanOption("journal", .flag, "its aimed restore has the host's journal"),
             PlanOption("loses_changes", .flag, "that restore loses a new amount and a new card"),
+            PlanOption("loses_debts", .flag, "only a restore, which loses invoices for debts"),
             PlanOption("closure", .flag, "a further merchant is closed for three days"),
             PlanOption(
                 "late_drafts", .number(1...1000), "its one payer is deleted so many days behind"),

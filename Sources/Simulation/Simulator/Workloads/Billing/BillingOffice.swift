@@ -92,7 +92,9 @@ final class BillingOffice {
             let books = try BillingBooks.read(polled, run)
             witness.busy.formUnion(books.working)
             defer { last = books }
-            if run.gateway.calmTime > end + .seconds(30), books.hasDueAttempt { reopenWindow() }
+            if run.gateway.calmTime > end + .seconds(30), books.hasDueAttempt {
+                reopenWindow(for: books)
+            }
             open = books.unfinished(isInDoubt: isInDoubt) ?? obstacle(books)
             // A jump of days would let a hold expire under its capture. After other faults than
             // the workload's own, only a day's records may end a payment's work.
@@ -147,9 +149,13 @@ final class BillingOffice {
     }
 
     /// An old invoice's attempt may meet another's unclaimed sale long after the window. It then
-    /// waits for ten minutes, and is held.
-    private func reopenWindow() {
-        guard !isUndisturbed, !isInDoubt, settledCount > 0, run.counterparts.hasHost,
+    /// waits for ten minutes, and is held. At a processor, only one that bills a debt or items does.
+    private func reopenWindow(for books: BillingBooks) {
+        let billsDebt = books.invoices.contains { invoice in
+            invoice.status == .open
+                && (invoice.amountDue > invoice.total || invoice.lines.contains { $0.item != nil })
+        }
+        guard !isUndisturbed, !isInDoubt, settledCount > 0, run.counterparts.hasHost || billsDebt,
             reopeningCount < Self.reopeningCountMax
         else { return }
         (settledCount, reopeningCount) = (0, reopeningCount + 1)
@@ -194,7 +200,9 @@ final class BillingOffice {
         // Another workload's outage may have put off an attempt of those days.
         var isPutOff: Bool { !isUndisturbed && hourCount < 3 && books.awaitsFirstAnswer }
         try run.desk.wait("the last renewals", why: { open ?? "" }) {
-            if books.invoices.contains(where: { $0.collection == .held }) { reopenWindow() }
+            if books.invoices.contains(where: { $0.collection == .held }) {
+                reopenWindow(for: books)
+            }
             let isReopened = reopeningCount > 0 && isInDoubt
             guard open != nil || isReopened || isPutOff else { return true }
             if isReopened { try closeWindow() }

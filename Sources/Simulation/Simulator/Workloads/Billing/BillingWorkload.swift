@@ -20,21 +20,26 @@ final class BillingWorkload: Workload {
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
         (self.plan, self.run, office) = (plan, run, BillingOffice(plan, run))
         shop = BillingShop(office)
-        if deleted != nil { run.keepBackups() }
+        if deleted != nil || losesDebts { run.keepBackups() }
     }
 
     var counts: [String: Int] { office.counts }
     private var losesChanges: Bool { plan.options.flag("loses_changes") }
+    private var losesDebts: Bool { plan.options.flag("loses_debts") }
     private var deleted: DeletedSubscriber? {
         plan.options.number("late_drafts").map {
             DeletedSubscriber(office: office, periodCount: $0)
         }
     }
 
-    func open() throws { try deleted == nil ? shop.open() : shop.addSubscriber(every: "day") }
+    func open() throws {
+        guard !losesDebts else { return }
+        try deleted == nil ? shop.open() : shop.addSubscriber(every: "day")
+    }
 
     func play() throws {
         if let deleted { return try deleted.play() }
+        if losesDebts { return try LostDebts(office: office, shop: shop).play() }
         let late = (max(3, plan.size / 2)..<max(3, plan.size)).filter { _ in plan.isAimed }
         let restoreStep = office.client.pick(late)
         for step in 0..<plan.size {
