@@ -72,7 +72,7 @@ struct TidyTests {
 
     private static let services: Set = [
         "Queries", "Treasury", "Setups", "StoredCards", "Deliveries", "Insight", "Lifecycle",
-        "Invoicing", "Recovery",
+        "Invoicing", "Recovery", "Mover", "CardFiles",
     ]
 
     @Test("no guard of a restore reads metadata, or the zeros of unknown digits")
@@ -96,6 +96,31 @@ struct TidyTests {
         let imported = own.flatMap { $0.swift.imports.map(\.module) }
         #expect(Self.services.intersection(imported) == [])
         #expect(Self.services.isSubset(of: files.compactMap(\.room)))
+    }
+
+    @Test("no route gets a reply of the wire: each asks a typed question")
+    func typedQuestions() {
+        let answering: Set = ["Requests", "Gateway", "Queries", "Invoicing", "Mover"]
+        let untyped = files.filter { file in
+            guard let room = file.room, file.has(".swift"), !answering.contains(room) else {
+                return false
+            }
+            return file.text.mentions("QueryReply") || file.text.mentions("MerchantQuery")
+                || file.text.mentions("MoveReply") || file.text.mentions("gateway.answer(")
+                || file.text.mentions("router.answer(")
+                    && file.text.contains(/router\.answer\([^{]*by:/)
+        }
+        // It hands each query to the code that answers it.
+        #expect(untyped.map(\.path) == ["Sources/Server/Node/ServiceList.swift"])
+    }
+
+    @Test("erasure and retention name neither billing nor a move from Stripe")
+    func customerDependents() {
+        let own = files.filter { $0.has("/ErasureService.swift") || $0.has("/RetentionPass.swift") }
+        #expect(own.count == 2)
+        for name in ["billing", "Invoice", "handover", "Handover", "Move", "Alias"] {
+            #expect(own.flatMap { $0.swift.uses(of: name) } == [], "\(name)")
+        }
     }
 
     @Test("the treasury names no retention, privacy or report runs")

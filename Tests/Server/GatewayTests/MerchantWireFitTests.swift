@@ -112,6 +112,36 @@ import Testing
         #expect(!fits(missing, list(1)))
     }
 
+    @Test("no question shows an object to another merchant")
+    func strangers() {
+        let shown = WireSamples.queryReplies.filter {
+            switch $0.reply {
+            case .payment(.some), .paymentMethod(.some), .object(.some), .checkout: true
+            case .payments(let all, _): !all.isEmpty
+            case .objects(let all, _): !all.isEmpty
+            case .parts(let all, _): !all.isEmpty
+            case .events(let all, _): !all.isEmpty
+            case .transactions(let all, _): !all.isEmpty
+            case .move(.names(let all)): !all.isEmpty
+            default: false
+            }
+        }
+        var answered: Set<String> = []
+        for (question, query) in WireSamples.queries {
+            // Only operators list accounts.
+            if case .objects(let page) = query, page.kind == .all(.account) { continue }
+            for (name, reply) in shown {
+                for isLive in [false, true] {
+                    if fits(reply, query, isLive: isLive) { answered.insert(question) }
+                    #expect(
+                        !fits(reply, query, of: Self.stranger, isLive: isLive),
+                        "\(question), \(name)")
+                }
+            }
+        }
+        #expect(answered.count >= 10)
+    }
+
     @Test("a failure answers everything of its kind")
     func failures() {
         for failure in WireSamples.failures {

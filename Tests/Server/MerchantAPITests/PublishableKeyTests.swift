@@ -31,6 +31,7 @@ private final class Shelf: MerchantGateway {
         case .payment: .payment(payment)
         case .paymentMethod: .paymentMethod(Samples.method)
         case .offer: .offer(needsProcessorPage: true)
+        case .move(.locate): .move(.located([], hasMove: false, .neither, unpayable: []))
         case .move: .move(.resolved([], hasMove: false))
         default: .object(nil)
         }

@@ -48,6 +48,14 @@ struct QueryTests {
         }
     }
 
+    @Test("a reply to another question is neither shown nor taken for a missing object")
+    func misfit() async {
+        let path = "/v1/payment_intents/pi_0a0DDDDDDDDDDDDDD"
+        #expect(await get(path, .payment(Samples.refunded)).status == 503)
+        #expect(await get(path, .object(nil)).status == 503)
+        #expect(await get("/v1/payment_intents", .payment(nil)).status == 503)
+    }
+
     @Test("a payment that is still under way has no charge yet")
     func pendingCharge() async {
         let pending = Samples.after(Samples.created(), [.confirm(method: nil)])

@@ -64,11 +64,14 @@ struct RenderingFuzzTests {
         for number in 0..<count {
             let base = valid[Int.random(in: valid.indices, using: &random)]
             guard let payment = try? Payment(encoded: Self.mutated(base, &random)) else { continue }
-            shownCount += 1
+            let isAsked =
+                payment.id == Samples.paymentID && payment.merchant == Samples.merchant
+                && !payment.isLive
+            if isAsked { shownCount += 1 }
             world.gateway.reply(.payment(payment))
             let (path, query) = Self.places[number % Self.places.count]
             let response = await world.get(path, query)
-            #expect([200, 404].contains(response.status), "\(response.text)")
+            #expect((isAsked ? [200, 404] : [503]).contains(response.status), "\(response.text)")
         }
         print("rendering: fuzz of \(count) payments: \(shownCount) shown")
         #expect(shownCount > count / 50)

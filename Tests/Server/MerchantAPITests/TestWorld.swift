@@ -109,7 +109,10 @@ final class ScriptedGateway: MerchantGateway {
     ) async -> QueryReply {
         // This merchant has imported nothing.
         switch query {
-        case .move(.resolve), .move(.locate):
+        case .move(.locate):
+            state.withLock { $0.resolveCount += 1 }
+            return .move(.located([], hasMove: false, .neither, unpayable: []))
+        case .move(.resolve):
             state.withLock { $0.resolveCount += 1 }
             return .move(.resolved([], hasMove: false))
         default: break
@@ -119,8 +122,8 @@ final class ScriptedGateway: MerchantGateway {
             $0.queries.append(query)
             if isolation == nil { $0.unisolatedCount += 1 }
             // Requested along with a payment, to expand it.
-            if case .paymentMethod = query, $0.queries.count > 1 {
-                return .paymentMethod(Samples.method)
+            if case .paymentMethod(let id) = query, $0.queries.count > 1 {
+                return .paymentMethod(id == Samples.methodID ? Samples.method : nil)
             }
             if case .account = query { return $0.queryReply ?? .object(nil) }
             return $0.queryReply ?? .failure(.unavailable)
