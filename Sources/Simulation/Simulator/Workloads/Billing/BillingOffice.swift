@@ -149,7 +149,7 @@ final class BillingOffice {
     }
 
     /// An old invoice's attempt may meet another's unclaimed sale long after the window. It then
-    /// waits for ten minutes, and is held. At a processor, only one that bills a debt or items does.
+    /// waits for ten minutes, and is held. At a processor, only one with a debt or items does.
     private func reopenWindow(for books: BillingBooks) {
         let billsDebt = books.invoices.contains { invoice in
             invoice.status == .open
