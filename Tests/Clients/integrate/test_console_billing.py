@@ -47,7 +47,7 @@ def show_as_held(route: Route) -> None:
     answer = route.fetch(url=route.request.url.replace("held=true", "status=open")).json()
     for invoice in answer.get("data", [answer]):
         if invoice["status"] == "open":
-            invoice["collection_hold"] = {"reason": "restore"}
+            invoice["collection_hold"] = {"reason": "may_be_charged"}
     route.fulfill(json=answer)
 
 

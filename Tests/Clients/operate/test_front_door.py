@@ -293,6 +293,8 @@ class World:
         ids = self.ids | {"keys": "99", "exports": "nothing", "oauth/grants": self.stranger.app.id}
         # Types of reports are no merchant's.
         ids["reporting/report_types"] = "nothing"
+        # Only a restore makes a notice: `test_restore_notices.py` tries a stranger's.
+        ids["restore_notices"] = "nothing"
         ids["balance/history"] = ids["balance_transactions"]
         if collection == "customers":
             ids["balance_transactions"] = ids["own_balance"]
@@ -332,6 +334,7 @@ class World:
         """As their owner reads them."""
         routes = [route for route in self.api if route.startswith("GET") and route.endswith(":id")]
         routes.remove("GET /v1/reporting/report_types/:id")
+        routes.remove("GET /v1/restore_notices/:id")
         found = self.walk(routes, bearer(self.victim.key))
         assert other_than(found, 200) == {}
         return {route: it.json | {"pending_webhooks": 0} for route, it in found.items()}

@@ -63,7 +63,9 @@ def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: 
     ]
     assert sorted(it.split(": ")[0] for it in report["held"]) == sorted(held) == breaks(copy)
     assert (report["payments"], report["payouts"]) == (3, 1)
-    assert (str(copy.v1.balance.retrieve()), [it.id for it in events(copy)]) == (balance, seen)
+    notice, *replayed = events(copy)
+    assert notice.type == "restore_notice.created"
+    assert (str(copy.v1.balance.retrieve()), [it.id for it in replayed]) == (balance, seen)
     again = copy.pay(5000, key="first", **terms)
     assert (again.id, again.metadata["order"]) == (sales[0].id, "7")
     assert copy.pay(800, customer=person, payment_method=card).status == "succeeded"
@@ -119,7 +121,7 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
         events(copy, ending_before=lost)
     adopt(copy, "--accept-conflicts")
     assert copy.payments()[1000].id == whole.id
-    assert events(copy, ending_before=lost) == []
+    assert [it.type for it in events(copy, ending_before=lost)] == ["restore_notice.created"]
     for amount in (3000, 4000, 5000):
         copy.pay(amount)
         new = [it.id for it in events(copy, ending_before=archived)]

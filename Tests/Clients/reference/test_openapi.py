@@ -154,6 +154,11 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     limits = {"usd": {"max_amount": 5000, "max_sum": 90000}}
     assert call("POST /v1/offline_settings", limits=limits) == call("GET /v1/offline_settings")
 
+    # Only a restore makes a notice: `test_restore_notices.py` holds one to the document.
+    assert call("GET /v1/restore_notices")["data"] == []
+    call("GET /v1/restore_notices/{id}", "absent", status=404)
+    call("POST /v1/restore_notices/{id}/confirm", "absent", status=404)
+
     # This demo has no link to Stripe. `test_move.py` holds a real move to the document.
     call("POST /v1/moves", status=400, kind="copy")
     assert call("GET /v1/moves/current")["run"] is None
@@ -283,7 +288,7 @@ def test_every_route_answers_as_documented_with_ids_that_can_be_retrieved(
     assert call.routes == documented_routes()
     # Five kinds were retrieved above and then deleted. The tests of bank debits have mandates.
     unmet = set(COLLECTIONS) - call.ids.retrieve_all(call.demo, call.demo.key)
-    assert unmet <= {"clock", "rsl", "rsli", "rule", "we", "mandate"}
+    assert unmet <= {"clock", "rsl", "rsli", "rule", "we", "mandate", "rstn"}
 
 
 def test_a_payment_that_needs_its_cardholder_is_documented(call: Caller) -> None:

@@ -30,8 +30,9 @@ OWN_OBJECTS = {
     "radar.rule_test",
     "radar.threshold_preview",
     "radar.thresholds",
+    "restore_notice",
 }
-OWN_EVENTS = {"webhook_endpoint.disabled"}
+OWN_EVENTS = {"restore_notice.created", "webhook_endpoint.disabled"}
 # The stable SDK lacks the preview of redaction jobs, and exports and devices are Sunny's own.
 PREVIEW = ("privacy.", "device")
 

@@ -1,0 +1,105 @@
+"""The merchants' part of a restore: the notice, and renewals that wait for its confirmation."""
+
+import time
+from typing import Any
+
+import pytest
+import yaml
+from playwright.sync_api import expect
+from support import openapi, wire
+from support.browser import running_browser, visitor
+from support.console import Person
+from support.console_pages import DESK, Tab
+from support.restores import lost_after
+from support.site import Site, SiteCluster, must
+from support.splits import client
+from support.waiting import eventually
+
+NOTICES = "/v1/restore_notices"
+
+
+def subscribe(v1: Any, amount: int) -> str:
+    terms = {"currency": "usd", "unit_amount": amount, "recurring": {"interval": "day"}}
+    price = eventually(lambda: v1.prices.create(terms | {"product_data": {"name": "News"}})).id
+    payer = v1.customers.create({"source": "tok_visa"}).id
+    return v1.subscriptions.create({"customer": payer, "items": [{"price": price}]}).id
+
+
+def renewals(v1: Any, subscription: str) -> list[str]:
+    """Their statuses, or the reasons for which they are held."""
+    invoices = v1.invoices.list({"subscription": subscription}).data[:-1]
+    return [it.collection_hold.reason if "collection_hold" in it else it.status for it in invoices]
+
+
+def new_merchant(cluster: SiteCluster) -> tuple[str, str]:
+    made = eventually(lambda: must("merchants", "create", "Paper", *cluster.asked))
+    return made["id"], must("keys", "create", made["id"], *cluster.asked)["secret"]
+
+
+def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -> None:
+    original = SiteCluster(site).start()
+    (lifted_id, lifted_key), (_, silent_key) = new_merchant(original), new_merchant(original)
+    keys = [original.key, original.key, lifted_key, silent_key]
+    sold = [subscribe(client(original, key), 700 + place) for place, key in enumerate(keys)]
+    begun, ended = int(time.time()), []
+    copy = lost_after(original, lambda: ended.append(original.v1.subscriptions.cancel(sold[0])))
+    copy.adopt()
+    served = wire.send(copy.base, "GET", "/openapi.yaml").body
+    openapi.SERVED.update(yaml.load(served, yaml.CSafeLoader))
+
+    def call(route: str, notice: str = "", key: str = copy.key) -> Any:
+        method, path = route.format(id=notice).split()
+        form = {} if method == "POST" else None
+        answer = wire.send(copy.base, method, path, form, {"Authorization": f"Bearer {key}"})
+        openapi.assert_documented(route, answer)
+        return answer.json
+
+    def states() -> list[list[str]]:
+        return [renewals(client(copy, key), it) for key, it in zip(keys, sold, strict=True)]
+
+    [notice], event = call(f"GET {NOTICES}")["data"], call("GET /v1/events")["data"][0]
+    assert (event["type"], event["data"]["object"]) == ("restore_notice.created", notice)
+    lost = notice["lost_period"]
+    assert begun <= lost["start"] <= ended[0].canceled_at <= lost["end"]
+    assert notice["renewals_resume_at"] == lost["end"] + 3 * 86_400
+    confirm = f"POST {NOTICES}/{{id}}/confirm"
+    for route in (f"GET {NOTICES}/{{id}}", confirm):
+        assert call(route, notice["id"], silent_key)["error"]["code"] == "resource_missing"
+
+    must("clock", "advance", "1h", "--wait", 0, *copy.asked)
+    new = subscribe(copy.v1, 900)
+    must("clock", "advance", "26h", "--wait", 0, *copy.asked)
+    eventually(lambda: renewals(copy.v1, new) == ["paid"])
+    eventually(lambda: states() == [["open"]] * 4)
+
+    copy.v1.subscriptions.cancel(sold[0])
+    confirmed = call(confirm, notice["id"])
+    assert confirmed["confirmed_at"] == confirmed["renewals_resume_at"]
+    assert call(confirm, notice["id"]) == confirmed
+    eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["open"], ["open"]])
+    must("restore", "resume-renewals", "--merchant", lifted_id, "--note", "asked", *copy.asked)
+    eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["paid"], ["open"]])
+    must("clock", "advance", "2d", "--wait", 0, *copy.asked)
+    eventually(lambda: states() == [["may_be_canceled"], *[["paid"] * 3] * 3])
+
+
+@pytest.mark.long
+def test_the_console_shows_the_lost_period_until_it_is_confirmed(site: Site) -> None:
+    original = SiteCluster(site).start()
+    merchant, key = new_merchant(original)
+    subscribe(client(original, key), 700)
+    copy = lost_after(original, lambda: None)
+    copy.adopt()
+    member = ["a@shop.example", "--role", "owner", "--url", copy.base]
+    owner = Person(copy, must("team", "invite", merchant, *member, *copy.asked)["invitation_url"])
+    with running_browser() as browser, visitor(browser, viewport=DESK, locale="en-US") as page:
+        tab = Tab(page, copy)
+        tab.adopt(owner)
+        tab.open("subscriptions")
+        expect(tab.main).to_contain_text("renewals wait until")
+        tab.review("restore-notice")
+        page.get_by_role("button", name="Confirm the restore").click()
+        page.get_by_label("I have repeated").check()
+        page.get_by_role("button", name="Confirm", exact=True).click()
+        expect(tab.main).not_to_contain_text("may be lost")
+    assert owner.must("GET", NOTICES)["data"][0]["confirmed_at"]
