@@ -32,8 +32,8 @@ def renewals(v1: Any, subscription: str) -> list[str]:
 
 
 def new_merchant(cluster: SiteCluster) -> tuple[str, str]:
-    made = eventually(lambda: must("merchants", "create", "Paper", *cluster.asked))
-    return made["id"], must("keys", "create", made["id"], *cluster.asked)["secret"]
+    made = eventually(lambda: must("merchants", "create", "--name", "Paper", *cluster.asked))
+    return made["merchant"]["id"], made["secret_key"]
 
 
 def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -> None:
