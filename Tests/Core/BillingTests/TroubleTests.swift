@@ -475,8 +475,13 @@ struct TroubleTests {
         world.restored = world.now
         let id = try world.draft(700)
         try world.finalize(id)
+        // A new debt is not the one that this invoice has taken.
+        let other = try world.draft(300)
+        try world.finalize(other)
+        try world.succeed(other)
+        try world.give(.recount(other, #require(world[other].payment), amount: 0))
         try world.report(.succeeded(amount: 700), of: id)
-        #expect(world[id].amountDue == 1700 && world.billing.balance == 0)
+        #expect(world[id].amountDue == 1700 && world.billing.balance == 300)
     }
 
     @Test("a renewal whose lost hold has ended gets one second payment, which pays it")

@@ -39,8 +39,10 @@ struct RestoredDebt {
         let (paid, due) = (invoice.amountPaid, invoice.amountDue)
         let debt = max(0, due - invoice.total)
         if paid < due {
-            CustomerBalance(work: work).carry(
-                min(due - paid, debt, tally.added), from: invoice, as: .unappliedFromInvoice)
+            let balance = CustomerBalance(work: work)
+            let elsewhere = tally.collected + max(0, balance.amount(in: invoice.currency))
+            let new = max(0, tally.added - elsewhere)
+            balance.carry(min(due - paid, debt, new), from: invoice, as: .unappliedFromInvoice)
         } else if case let excess = paid - max(due, invoice.total), excess > 0 {
             tally.excess = min(tally.excess + excess, Self.sumMax)
         } else if byOwnAttempt, debt > 0, isRecent(tally),
