@@ -53,7 +53,8 @@ extension RootCommand {
                 [
                     SetupCommand.self, ClusterCommand.self, node, config, doctor, console,
                     TopCommand.self, WorkCommand.self,
-                    LogsCommand.self, BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
+                    LogsCommand.self, BackupCommand.self, RestoreCommand.self,
+                    BatchCommand.journal, ReleaseCommand.self,
                     EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
                     BatchCommand.debug, VersionCommand.self,
                 ]

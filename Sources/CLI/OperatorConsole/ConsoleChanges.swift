@@ -25,6 +25,7 @@ final class ConsoleChanges: Sendable {
             case drainLink = "drain_link"
             case undrainLink = "undrain_link"
             case liftStops = "lift_stops"
+            case resumeRenewals = "resume_renewals"
         }
 
         let kind: Kind
@@ -86,6 +87,9 @@ final class ConsoleChanges: Sendable {
             case .revokeKey:
                 guard let merchant, let key else { return nil }
                 return AdminTarget(.revoke, KeyRevocationInput(merchant: merchant, number: key))
+            case .resumeRenewals:
+                guard let merchant, let note else { return nil }
+                return AdminTarget(.resume, RenewalWaitInput(merchant: merchant, note: note))
             case .rollback: return AdminTarget(.rollback, ReleaseInput())
             case .lift: return address.map { AdminTarget(.lift, BanInput(address: $0)) }
             case .liftStops:

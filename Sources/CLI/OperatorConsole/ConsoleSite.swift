@@ -174,7 +174,7 @@ struct ConsoleSite: Sendable {
             return .json(bytes: try merchantPage(request))
         case ("GET", "/api/breaks"):
             return .json(bytes: try adminPage("settlement", query: "breaks=open"))
-        case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore"))
+        case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore-tasks"))
         case ("GET", "/api/release"): return .json(bytes: try adminPage("release"))
         case ("GET", "/api/edges"): return .json(bytes: try adminPage("edges"))
         case ("GET", "/api/work"): return .json(bytes: try adminPage("work"))
@@ -200,7 +200,8 @@ struct ConsoleSite: Sendable {
 
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
-        case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/breaks"): .support
+        case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/breaks"), (_, "/api/restore"):
+            .support
         case (_, let path) where merchantPages.contains(path): .support
         // Pages that a node shows only to operators name people.
         case (_, "/api/compliance")

@@ -119,9 +119,14 @@ struct ReconcileCommand: ParsableCommand {
     }
 
     func run() throws {
+        if adopt {
+            let report = try adoption()
+            output.tell(report, report.text)
+            guard report.isOpen else { throw ExitCode(ExitStatus.failed.rawValue) }
+            return
+        }
         let sides = try sides()
         let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
-        if adopt { return try adopt(sides, until: end) }
         var report = try compare(sides, until: end)
         // Work in flight resolves by itself; a break may exist only for a moment.
         while report.verdict != .balanced, CivilClock.now < end {
@@ -155,7 +160,9 @@ struct ReconcileCommand: ParsableCommand {
         }
     }
 
-    private func adopt(_ sides: Sides, until end: Timestamp) throws {
+    func adoption() throws -> Adoption.Report {
+        let sides = try sides()
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         let node = try AdminOption.parse(
             (dir.map { ["--dir", $0] } ?? ["--admin", admin.joined(separator: ",")])
                 + (operatorFolder.map { ["--operator", $0] } ?? [])
@@ -188,8 +195,7 @@ struct ReconcileCommand: ParsableCommand {
             throw fence.end(by: error as? CommandFailure ?? unread)
         }
         report.original = fence.end(isOpen: report.isOpen)
-        output.tell(report, report.text)
-        guard report.isOpen else { throw ExitCode(ExitStatus.failed.rawValue) }
+        return report
     }
 
     private static let pauseMicroseconds: UInt32 = 500_000

@@ -7,7 +7,7 @@ import Settings
 
 /// The systemd service of the Debian package, for a new node's folder.
 struct PackagedService {
-    private static let folder = "/etc/sunny"
+    static let folder = "/etc/sunny"
     static let configuration = folder + "/node.yaml"
     static let dataFolder = "/var/lib/sunny"
     static let sharedFolder = "/srv/sunny"

@@ -8,6 +8,8 @@ enum Topic: String, CaseIterable, Encodable {
     case payoutAccount = "payout-account"
     case backups
     case keyCopy = "key-copy"
+    /// Only in the report of a restored cluster.
+    case restore
 }
 
 /// One result of `sunny doctor`.
@@ -90,6 +92,7 @@ package struct Diagnosis: Encodable {
     package init(_ file: FileCheck?, _ reading: Result<Reading, CommandFailure>?) {
         checks = Topic.allCases.compactMap { topic in
             if topic == .configuration { return file.map { Entry(topic, Self.findings(of: $0)) } }
+            if topic == .restore, (try? reading?.get())?.restore == nil { return nil }
             switch reading {
             case .success(let reading): return Entry(topic, reading.findings(of: topic))
             case .failure(let failure) where topic == .nodes:

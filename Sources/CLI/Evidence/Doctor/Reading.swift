@@ -21,6 +21,7 @@ package struct Reading {
     let linkChecks: [String: Result<[LinkCheckPage.Case], CommandFailure>]
     /// Of the open merchants that have a valid live key.
     let plans: [Plan]?
+    let restore: RestoreFindings?
 
     /// A check makes two calls, and a report may take a minute.
     private static let lookCountMax = 900
@@ -43,6 +44,7 @@ package struct Reading {
             }
         }
         self.linkChecks = linkChecks
+        restore = RestoreFindings(admin)
         links = try? admin.page("links") as LinksPage
         let merchants = (try? admin.page("merchants") as MerchantsPage)?.merchants.filter {
             $0.closed == nil && $0.keys.contains { $0.mode == "live" && $0.isValid }
@@ -86,6 +88,7 @@ package struct Reading {
         case .payoutAccount: money.payoutAccounts
         case .backups: health.backups
         case .keyCopy: health.keyCopy
+        case .restore: restore?.findings ?? []
         }
     }
 

@@ -15,7 +15,7 @@ package enum AdminRoutes {
         ExemptionInput.self,
         ClosingInput.self, TeamInput.self, OAuthInput.self,
         VaultKeyInput.self, ErasureInput.self, BackupInput.self, AdoptionInput.self,
-        DoubtInput.self,
+        DoubtInput.self, RenewalWaitInput.self,
         ClockInput.self, BreakInput.self, SkipInput.self, PayoutPlanInput.self,
         PeriodInput.self, HoldInput.self, HitInput.self, AssessmentInput.self, TotalsInput.self,
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,
@@ -65,6 +65,9 @@ package enum AdminRoutes {
         .page("replica", .closed) { await ReplicaPage($0.node, $1).map(JSON.line) },
         .page("restore", .open) { host, _ in
             await RestorePage(host.node, host.file.configuration).map(JSON.line)
+        },
+        .page("restore-tasks", .closed) { host, _ in
+            await RestoreTasksPage(host.node, host.file.configuration).map(JSON.line)
         },
         .page("retention", .closed) { await RetentionPage.json($0.node, $1) },
         .page("risk", .open) { host, _ in JSON.line(await RiskPage(host.node)) },

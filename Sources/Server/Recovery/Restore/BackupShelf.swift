@@ -32,6 +32,9 @@ package struct BackupShelf {
         var failure: ArchiveError? { problem.map { ArchiveError("backup \(id): \($0)") } }
     }
 
+    /// Begins the refusal of `.latest` that ends by itself if the original has stopped.
+    package static let originalIsRecent = "the original has just written to the archive"
+
     private let store: SealedStore
     private let node: RestoringNode
     let now: Timestamp
@@ -244,8 +247,7 @@ package struct BackupShelf {
         guard let head = try archive.head(of: route.history) else { throw archive.missingHead }
         guard case .time(let time) = point else {
             guard !needsSilence || now >= head.silentFrom else {
-                throw ArchiveError(
-                    "the original has just written to the archive: stop it, or name a time")
+                throw ArchiveError("\(Self.originalIsRecent): stop it, or name a time")
             }
             return (head.stamp, head.index)
         }

@@ -1,0 +1,56 @@
+import Clearing
+import Gateway
+import Node
+import Payments
+import Primitives
+import Records
+import Recovery
+import Treasury
+
+/// `/admin/restore-tasks`: the one list of `sunny restore status`, `sunny doctor` and the
+/// operators' console. It is computed from the shards' state, so no task needs to be ticked off.
+package struct RestoreTasksPage: Codable, Sendable {
+    package private(set) var isRestored = false
+    package private(set) var tasks: [RestoreTask] = []
+
+    /// Nil while a shard does not answer, as a shorter list would look like progress.
+    init?(_ node: Node, _ configuration: NodeConfiguration) async {
+        guard let restore = await RestorePage(node, configuration) else { return nil }
+        isRestored = restore.restoredTo != nil
+        guard isRestored else { return }
+        guard restore.closedShards.isEmpty else {
+            tasks = [.closed]
+            return
+        }
+        guard let waits = await RenewalWaits(node).all(),
+            let answers = try? await MoneyOperations(node).ask(.breaks(areOpen: true))
+        else { return nil }
+        var found = (restore.doubts ?? []).compactMap { RestoreTask($0) }
+        found += waits.map { RestoreTask($0) }
+        var isCut = false
+        for case .breaks(let breaks) in answers {
+            found += breaks.compactMap { RestoreTask($0) }
+            isCut = isCut || breaks.count >= ClearingBreak.listedCountMax
+        }
+        if isCut { found.append(.unlisted) }
+        tasks = RestoreTask.Kind.allCases.flatMap { kind in
+            found.filter { $0.kind == kind }.sorted { $0.id < $1.id }
+        }
+        if !tasks.isEmpty { nameMerchants(await MerchantAccounts(node).accounts() ?? []) }
+    }
+
+    /// A payment or a payout has its merchant's slot, which few merchants share.
+    private mutating func nameMerchants(_ accounts: [Account]) {
+        let bySlot = Dictionary(grouping: accounts) { $0.id.stem.slot }
+        for place in tasks.indices {
+            let subject = String(tasks[place].id.prefix { $0 != ":" })
+            let named = MerchantID(subject)
+            guard let stem = named?.stem ?? PaymentID(subject)?.stem ?? PayoutID(subject)?.stem,
+                let fitting = bySlot[stem.slot]?.filter({ named == nil || $0.id == named }),
+                fitting.count == 1
+            else { continue }
+            tasks[place].merchant = "\(fitting[0].id)"
+            tasks[place].merchantName = fitting[0].settings.name
+        }
+    }
+}
