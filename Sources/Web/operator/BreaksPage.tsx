@@ -2,10 +2,11 @@
 import { FormEvent, useContext, useState } from "react";
 import {
   Button, Card, Column, Dialog, DialogActions, Empty, Field, formatAmount, formatDuration,
-  formatFullTime, formatName, formatWritten, Loaded, Page, Select, Table, usePolling,
+  formatName, Loaded, Page, Select, Table, usePolling,
 } from "../design";
 import { get } from "./api";
 import { ConsoleContext } from "./parts";
+import { RestoreSection } from "./RestoreSection";
 import { sentence } from "./words";
 
 interface Break {
@@ -104,48 +105,16 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
   );
 }
 
-interface Doubt {
-  source: string;
-  from: string;
-  until: string;
-  /** Left out once it is closed. */
-  awaits?: string;
-}
-
-const DOUBT_COLUMNS: Column<Doubt>[] = [
-  {
-    title: "Window of doubt",
-    cell: ({ source, from, until }) => (
-      <div className="break-text">
-        <strong>{source}</strong>
-        <p className="soft">
-          {formatWritten(from, formatFullTime)} to {formatWritten(until, formatFullTime)}
-        </p>
-      </div>
-    ),
-  },
-  { title: "Money waits for", cell: ({ awaits }) => <div className="break-text">{awaits}</div> },
-];
-
-/** Shown only while a restored cluster waits for its counterparts' records. */
-function WindowOfDoubt(): JSX.Element | null {
-  const polled = usePolling(
-    "restore", (signal) => get<{ doubts?: Doubt[] }>("restore", signal), PAUSE_MS);
-  const open = polled.data?.doubts?.filter(({ awaits }) => awaits) ?? [];
-  return open.length === 0 ? null : (
-    <Card>
-      <Table
-        label="Window of doubt" columns={DOUBT_COLUMNS} rows={open} rowKey={({ source }) => source}
-      />
-    </Card>
-  );
-}
-
 export function BreaksPage(): JSX.Element {
   const { identity } = useContext(ConsoleContext);
   const polled = usePolling(
     "breaks", (signal) => get<{ breaks: Break[] }>("breaks", signal), PAUSE_MS);
   const [chosen, choose] = useState<Break>();
+  const endButton = (found?: Break): JSX.Element | null =>
+    identity.operator && found?.actions?.length ? (
+      <Button small aria-label={`End ${found.id}`} onClick={() => choose(found)}>End…</Button>
+    ) : null;
+  const byID = new Map(polled.data?.breaks.map((found) => [found.id, found] as const));
   const columns: Column<Break>[] = [
     {
       title: "Break",
@@ -167,9 +136,7 @@ export function BreaksPage(): JSX.Element {
       title: "End",
       untitled: true,
       end: true,
-      cell: (found) => identity.operator && found.actions?.length ? (
-        <Button small aria-label={`End ${found.id}`} onClick={() => choose(found)}>End…</Button>
-      ) : null,
+      cell: endButton,
     },
   ];
   return (
@@ -177,7 +144,7 @@ export function BreaksPage(): JSX.Element {
       title="Breaks"
       lead="Reconciliation differences with processors, acquirers and banks, the oldest first."
     >
-      <WindowOfDoubt />
+      <RestoreSection endButton={(id) => endButton(byID.get(id))} />
       <Card>
         <Loaded from={polled}>
           {({ breaks }) => (

@@ -88,6 +88,13 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
         lead: "Resets the address’s score on all nodes. Rules still apply. It can be banned again.",
         done: `The ban of ${change.address} is lifted.`,
       };
+    case "resume_renewals":
+      return {
+        title: `Resume the renewals of ${change.merchant}`,
+        verb: "Resume",
+        lead: "A customer whose cancellation the restore has lost is then charged, in both modes.",
+        done: "Renewals go on. Invoices that the original may have charged still wait.",
+      };
     case "lift_stops":
       return {
         title: `Lift the card stops of ${change.link}`,

@@ -166,6 +166,7 @@ export type Change =
   | { kind: "lift"; address: string }
   | { kind: "set_feature"; flag: string; value: string; region?: string; merchant?: string }
   | { kind: "unset_feature"; flag: string; region?: string; merchant?: string }
+  | { kind: "resume_renewals"; merchant: string; note: string }
   | { kind: "lift_stops"; link: string; from: string; until: string }
   | { kind: "drain_link" | "undrain_link"; link: string; region: string };
 

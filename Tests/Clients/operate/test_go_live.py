@@ -163,9 +163,8 @@ def test_one_machine_goes_live_and_is_backed_up_upgraded_and_restored(shop: Shop
     shop.follow("Back up")
 
     shop.run(DISASTER)
-    # A reader is slower than the archive's three rounds of silence.
-    restore = r"(?m)^runuser .* restore .*"
-    shop.run(re.sub(restore, r"until \g<0>; do sleep 0.3; done", commands(UPKEEP, "Restore")))
+    answered = "sunny restore --latest --original-is-off"
+    shop.run(commands(UPKEEP, "Restore").replace("sunny restore", answered))
     pay(800)
     assert shop.amounts("payment_intents") == [800, 700, 600, 500, 1099]
     assert shop.amounts("payment_intents", "sandbox.env") == [500, 1099]

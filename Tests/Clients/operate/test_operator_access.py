@@ -57,8 +57,8 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
         "adjustments attempts books card-files changes chart decisions filings merchant-list "
-        "payment payments payout-list payout-overview payouts replica retention rule-packs "
-        "sanctions settlement totals"
+        "payment payments payout-list payout-overview payouts replica restore-tasks retention "
+        "rule-packs sanctions settlement totals"
     )
     for change, status in [("settlement/charge", 401), ("cluster/drain", 200)]:
         assert read(cluster, f"/admin/plan?change={change}&id=a:1:1&note=x", {}).status == status
@@ -185,7 +185,7 @@ def test_groups_give_roles(shared: Shared, payment: str) -> None:
         assert session.call("cluster")["is_reached"]
         found = session.send("payments", {"text": payment})
         assert (found.status, payment.encode() in found.body) == (search, search == 200)
-        for page in ("merchant-list", "payout-overview", "card-files"):
+        for page in ("merchant-list", "payout-overview", "card-files", "restore"):
             assert session.send(page).status == search
         assert {session.send(path, {}).status for path in ("plan", "change", "run")} == {change}
         session.call("sign-out", {})

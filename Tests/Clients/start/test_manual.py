@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shutil
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -83,14 +82,24 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/operate/restore.md").read_text())
     for file in safe.iterdir():
         assert file.name.startswith("share-") or f"`{file.name}`" in "".join(listed)
-    files = [it for it in (tmp_path / "srv").rglob("*") if it.is_file()]
-    silent_from = max(it.stat().st_mtime for it in files) + 3 * ARCHIVE_SECONDS
-    eventually(lambda: time.time() > silent_from)
 
-    steps = ("1. Restore the nodes", "2. Open the copy", "3. Check the copy")
-    printed = network.run(commands("operate/restore.md", *steps), after)
-    assert f"{payment['id']}  1099 eur  succeeded" in printed
-    assert "window of doubt at acquirer" in printed
+    def follow(step: str, *answers: str) -> str:
+        """Types the answers into the last command of a step."""
+        *first, last = commands("operate/restore.md", step).splitlines()
+        typed = "".join(f"{it}\n" for it in answers)
+        last = f"printf '{typed}' | script -qec '{last}' /dev/null" if answers else last
+        return network.run("\n".join(["[ ! -e copy/env ] || . copy/env", *first, last]), after)
+
+    taken = "ssh eu-3 mkdir -p /var/lib/sunny/journal; ! sunny restore --same-nodes --latest 2>&1"
+    assert "/var/lib/sunny is not empty" in network.run(taken, after)
+    network.run("ssh eu-1 test ! -e /etc/sunny; ssh eu-3 rm -r /var/lib/sunny; rm -r copy", after)
+    assert "The cluster is open" in follow("1. Restore", "same", "latest", "off")
+    assert "share" not in network.run("ssh eu-1 ls /dev/shm /etc/sunny")
+    status = commands("operate/restore.md", "2. See what is open").rstrip()
+    assert "window acquirer" in network.run(f"{status} || [ $? = 1 ]", after)
+    explained = network.run(". copy/env; sunny payments explain --amount 1099", after)
+    assert f"{payment['id']}  1099 eur  succeeded" in explained
+    assert "no such renewals wait" in follow("3. Resume subscriptions")
 
     def received() -> list[int]:
         url = "https://pay.example.com/v1/payment_intents"
@@ -101,9 +110,10 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
 
     # The host's day ends. The second day is for an opening just before midnight.
     (tmp_path / HOST_FOLDER[1:] / "clock").write_text(f"{2 * 86_400_000}\n")
-    operator = "export SUNNY_OPERATOR=$PWD/copy/anna SUNNY_ADMIN=127.0.0.1:8081\n"
-    next_day = commands("operate/restore.md", "4. Close the window of doubt")
-    printed = network.run(operator + next_day, after)
+    eventually(lambda: network.run(f"{status} || true", after).startswith("lost_sale"), within=120)
+    printed = follow("4. Give lost sales to their merchants", "Corner Shop")
+    assert "Nothing is open" in eventually(lambda: follow("2. See what is open"))
+    printed += follow("5. Check the copy")
     assert "2099 eur are booked to pi_" in printed
     assert "No break. The sums differ by operators' bookings.\n" in printed
     assert received() == [1099, 2099]

@@ -69,7 +69,7 @@ final class CopyFolder {
         for name in Self.variableFiles where name == "env" || Files.exists("\(path)/\(name)") {
             let kept = String(decoding: Files.read("\(path)/\(name)") ?? [], as: UTF8.self)
                 .split(separator: "\n").filter { line in !own.contains { line.hasPrefix($0.0) } }
-            let lines = own.map { "\($0)\(CopyMachine.quoted($1))\n" } + kept.map { "\($0)\n" }
+            let lines = own.map { "\($0)\(DemoText.quoted($1))\n" } + kept.map { "\($0)\n" }
             try Files.write(lines.joined(), to: "\(path)/\(name)")
         }
     }

@@ -24,6 +24,11 @@ struct CopyMachine {
     /// - Parameter node: as a value of `--node`.
     init(_ node: String, in copy: CopyFolder) throws(CommandFailure) {
         name = String(node.prefix { $0 != "@" })
+        guard !name.hasPrefix("-") else {
+            throw CommandFailure(
+                .usage, "ssh would read the node's name \(name) as an option",
+                remedy: "remove \(copy.path), and name other nodes with --node")
+        }
         source = "\(copy.path)/\(name)"
         file = try ConfigurationFile.read(source + "/node.yaml")
         let isHere = file.plan.own.address.isLoopback
@@ -71,7 +76,7 @@ struct CopyMachine {
                 """
                 umask 022; work=$(mktemp -d); trap 'rm -r "$work"' EXIT; cd "$work"
                 cat > sunny.deb; apt-get update; apt-get install -y ./sunny.deb
-                """, input: "cat -- \(Self.quoted(package))")
+                """, input: "cat -- \(DemoText.quoted(package))")
         }
         if place != .folder {
             try run(
@@ -79,7 +84,7 @@ struct CopyMachine {
                 """
                 id sunny || { echo 'install the package sunny.deb on this machine'; exit 69; }
                 mkdir -p "$etc" "$data"; touch "$claim"; tar -C "$etc" -x; own "$etc" "$data"
-                """, input: "tar -C \(Self.quoted(source)) -c .")
+                """, input: "tar -C \(DemoText.quoted(source)) -c .")
         }
         if place == .localService, Files.exists(PackagedService.sharedFolder) {
             // The user sunny may have had another id on the lost machine.
@@ -90,7 +95,7 @@ struct CopyMachine {
         try run(
             "install the keyring",
             #"keys="\#(folder)"; mkdir -p "$keys"; cat > "$keys/keyring"; own "$keys""#,
-            input: "cat -- \(Self.quoted(keyring))")
+            input: "cat -- \(DemoText.quoted(keyring))")
     }
 
     /// The shares reach no disk and no command line.
@@ -105,13 +110,15 @@ struct CopyMachine {
             done
             own "$shares"; step vault enroll --config "$etc/node.yaml" "$@"
             """,
-            input: shares.map { "base64 -w0 < \(Self.quoted($0)); echo" }.joined(separator: "; "))
+            input: shares.map { "base64 -w0 < \(DemoText.quoted($0)); echo" }.joined(
+                separator: "; "))
     }
 
     /// Returns the lines of `sunny backup restore`.
     func restore(_ moment: String) throws(CommandFailure) -> [String] {
         try run(
-            "restore its data", #"step backup restore \#(Self.quoted(moment)) "$etc/node.yaml""#)
+            "restore its data", #"step backup restore \#(DemoText.quoted(moment)) "$etc/node.yaml""#
+        )
     }
 
     /// Leaves a running node alone.
@@ -128,7 +135,7 @@ struct CopyMachine {
     func connect() throws(CommandFailure) -> String {
         guard place == .remoteService else { return "\(file.adminAddress)" }
         guard let port = LocalSocket.freePorts(1)?.first,
-            case let tunnel = "ssh -fN -L \(port):\(file.adminAddress) \(Self.quoted(name))",
+            case let tunnel = "ssh -fN -L \(port):\(file.adminAddress) \(DemoText.quoted(name))",
             ChildProcess.shell(tunnel + " < /dev/null > /dev/null 2>&1") == 0
         else {
             throw CommandFailure(
@@ -138,9 +145,7 @@ struct CopyMachine {
         return "127.0.0.1:\(port)"
     }
 
-    static func quoted(_ word: String) -> String { "'\(word.replacing("'", with: "'\\''"))'" }
-
-    private static var program: String { quoted(Files.absolute(Program.sunny)) }
+    private static var program: String { DemoText.quoted(Files.absolute(Program.sunny)) }
 
     /// The names that all scripts use. The claim marks a machine as this restore's.
     private var definitions: String {
@@ -149,8 +154,9 @@ struct CopyMachine {
             ? (source, Self.program, "true")
             : (PackagedService.folder, "runuser -u sunny -- sunny", "chown -R sunny:")
         return """
-            umask 077; etc=\(Self.quoted(folder)); claim=$etc/restore-\(clusterID)-\(Self.quoted(name))
-            data=\(Self.quoted(file.configuration.dataDirectory))
+            umask 077; etc=\(DemoText.quoted(folder))
+            claim=$etc/restore-\(clusterID)-\(DemoText.quoted(name))
+            data=\(DemoText.quoted(file.configuration.dataDirectory))
             step() { flock "$claim" \(sunny) "$@"; }
             own() { \(own) "$@"; }
             """
@@ -164,8 +170,10 @@ struct CopyMachine {
     private func run(_ action: String, _ script: String, input: String = "true")
         throws(CommandFailure) -> [String]
     {
-        var command = "sh -ec " + Self.quoted("\(definitions)\n\(script)")
-        if place == .remoteService { command = "ssh \(Self.quoted(name)) \(Self.quoted(command))" }
+        var command = "sh -ec " + DemoText.quoted("\(definitions)\n\(script)")
+        if place == .remoteService {
+            command = "ssh \(DemoText.quoted(name)) \(DemoText.quoted(command))"
+        }
         let result = ChildProcess.run("/bin/sh", ["-c", "exec 2>&1; { \(input); } | \(command)"])
         let lines = (result?.output ?? "").split(whereSeparator: \.isNewline).map {
             String($0.drop(while: \.isWhitespace))

@@ -2,7 +2,7 @@ import Cluster
 import CommandKit
 import ConfigText
 import Environment
-import HSM
+import Keyring
 import Node
 import Settings
 import Topology
@@ -41,7 +41,7 @@ struct Safe {
 
     /// The certificates that verify the original's audit log.
     var authorities: [UInt8] {
-        ["authorities.crt", "authority.crt", "node/tls/authority.crt"]
+        ["authorities.crt", "authority.crt", "shop/authorities.crt", "node/tls/authority.crt"]
             .flatMap { Files.read("\(folder)/\($0)") ?? [] }
     }
 

@@ -11,7 +11,7 @@ package struct RestoreTask: Codable, Sendable {
         case closed, window
         case lostSale = "lost_sale"
         case heldOrder = "held_order"
-        case double, question, renewals, unlisted
+        case double, matching, question, renewals, unlisted
     }
 
     package let kind: Kind
@@ -36,6 +36,12 @@ extension RestoreTask {
         kind: .closed, id: "cluster", what: "the restored cluster is closed, and takes no payments",
         remedy: "stop the original for good; then repeat sunny restore, or run sunny reconcile "
             + "--adopt")
+
+    static let matching = RestoreTask(
+        kind: .matching, id: "sales",
+        what: "Sunny looks for the invoices and Checkout sessions of adopted sales",
+        remedy: "wait: ten minutes after the last window and assignment, each sale without one "
+            + "becomes a question")
 
     static let unlisted = RestoreTask(
         kind: .unlisted, id: "breaks", what: "a shard has more open breaks than it lists",

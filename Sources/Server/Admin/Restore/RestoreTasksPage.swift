@@ -22,7 +22,8 @@ package struct RestoreTasksPage: Codable, Sendable {
             tasks = [.closed]
             return
         }
-        guard let waits = await RenewalWaits(node).all(),
+        // The breaks come last, as windows and the matching end by opening them.
+        guard let (waits, isMatching) = await RenewalWaits(node).standing(),
             let answers = try? await MoneyOperations(node).ask(.breaks(areOpen: true))
         else { return nil }
         var found = (restore.doubts ?? []).compactMap { RestoreTask($0) }
@@ -32,6 +33,7 @@ package struct RestoreTasksPage: Codable, Sendable {
             found += breaks.compactMap { RestoreTask($0) }
             isCut = isCut || breaks.count >= ClearingBreak.listedCountMax
         }
+        if isMatching { found.append(.matching) }
         if isCut { found.append(.unlisted) }
         tasks = RestoreTask.Kind.allCases.flatMap { kind in
             found.filter { $0.kind == kind }.sorted { $0.id < $1.id }

@@ -23,6 +23,10 @@ package actor SubscriberService: SubscriberRole {
     private var lostSales: LostSales
     /// Whether a restore may have adopted a charge since the last search.
     private var hasAdoptions = false
+    private var isSearching = false
+
+    /// Whether an adopted charge may yet get the break `PAYMENT:unclaimed`.
+    var isMatchingSales: Bool { hasAdoptions || isSearching || lostSales.isWaiting }
 
     package init(_ shard: ShardGateway) {
         (self.shard, loop) = (shard, shard.loop)
@@ -40,11 +44,11 @@ package actor SubscriberService: SubscriberRole {
     package func doChores() async {
         var sales = lostSales
         if hasAdoptions {
-            hasAdoptions = false
+            (hasAdoptions, isSearching) = (false, true)
             if await !sales.search() { hasAdoptions = true }
         }
         await sales.report()
-        lostSales = sales
+        (lostSales, isSearching) = (sales, false)
     }
 
     package func nextWork() -> Timestamp? {

@@ -66,7 +66,10 @@ package actor RenewalWaitService: AnsweringService {
                 && ask.merchant ?? $0.owner.merchant == $0.owner.merchant
         }.sorted { $0.id.stem < $1.id.stem }
         if ask.lifts, await !lift(waiting) { return nil }
-        return shard.hasEnded ? nil : .init(waits: waiting.compactMap(wait), next: page.next)
+        var answer = RenewalWaitAsk.Answer(waits: waiting.compactMap(wait), next: page.next)
+        answer.isMatchingSales =
+            await shard.services.first(SubscriberService.self)?.isMatchingSales == true
+        return shard.hasEnded ? nil : answer
     }
 
     private nonisolated func wait(for notice: RestoreNotice) -> RenewalWait? {
@@ -99,6 +102,8 @@ package struct RenewalWaitAsk: ServiceAsk {
     package struct Answer: Sendable {
         package let waits: [RenewalWait]
         package let next: String?
+        /// Whether invoices may still claim an adopted charge, which otherwise gets a break.
+        package var isMatchingSales = false
     }
 
     package static let tag: [UInt8] = [103]
@@ -120,10 +125,11 @@ package struct RenewalWaitAsk: ServiceAsk {
 }
 
 extension RenewalWaitAsk.Answer: BinaryCodable {
-    package func encode(to writer: inout ByteWriter) { writer.fields(waits, next) }
+    package func encode(to writer: inout ByteWriter) { writer.fields(waits, next, isMatchingSales) }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
         waits = try reader.field()
         next = try reader.field()
+        isMatchingSales = try reader.field()
     }
 }

@@ -13,10 +13,17 @@ package actor RenewalWaits: NodePart {
     package init(_ node: Node) { self.node = node }
 
     /// One for each merchant and mode; nil when a shard does not answer.
-    package func all() async -> [RenewalWait]? {
-        guard let waits = await ask(of: nil, lifts: false) else { return nil }
+    package func all() async -> [RenewalWait]? { await standing()?.waits }
+
+    /// The same, and whether any shard still matches adopted charges with invoices.
+    package func standing() async -> (waits: [RenewalWait], isMatchingSales: Bool)? {
+        guard let answers = await ask(of: nil, lifts: false) else { return nil }
         var seen: Set<MerchantMode> = []
-        return waits.sorted { $0.until > $1.until }.filter { seen.insert($0.owner).inserted }
+        let waits = answers.flatMap(\.waits).sorted { $0.until > $1.until }
+        return (
+            waits.filter { seen.insert($0.owner).inserted },
+            answers.contains(where: \.isMatchingSales)
+        )
     }
 
     /// Ends the waits of one merchant, or of all. False when a shard does not answer.
@@ -24,15 +31,17 @@ package actor RenewalWaits: NodePart {
         await ask(of: merchant, lifts: true) != nil
     }
 
-    private func ask(of merchant: MerchantID?, lifts: Bool) async -> [RenewalWait]? {
+    private func ask(of merchant: MerchantID?, lifts: Bool) async -> [RenewalWaitAsk.Answer]? {
         guard cluster.version.supports(.restoreNotices) else { return [] }
         return await router.renewalWaits(of: merchant, lifts: lifts)
     }
 }
 
 extension GatewayRouter {
-    fileprivate func renewalWaits(of merchant: MerchantID?, lifts: Bool) async -> [RenewalWait]? {
-        var (waits, done) = ([RenewalWait](), Set<GroupID>())
+    fileprivate func renewalWaits(of merchant: MerchantID?, lifts: Bool) async -> [RenewalWaitAsk
+        .Answer]?
+    {
+        var (answers, done) = ([RenewalWaitAsk.Answer](), Set<GroupID>())
         // A split may add a shard meanwhile.
         while let shard = shards.routed.first(where: { !done.contains($0.group) }) {
             var last: String?
@@ -41,11 +50,11 @@ extension GatewayRouter {
                 let end = loop.now + Self.askPatience
                 let answer = await within(end, else: nil) { await shard.ask(ask, deadline: end) }
                 guard let answer else { return nil }
-                waits += answer.waits
+                answers.append(answer)
                 last = answer.next
             } while last != nil
             done.insert(shard.group)
         }
-        return waits
+        return answers
     }
 }
