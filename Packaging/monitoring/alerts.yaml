@@ -555,8 +555,8 @@ groups:
         annotations:
           summary: "Invoices are not collected after a restore. Tell their merchants."
           description: >-
-            The original of a restored cluster may have charged these invoices, so Sunny does not.
-            Run `sunny backup window`, and tell the merchants to check their open invoices.
+            The original of a restored cluster may have charged these invoices, or canceled their
+            subscriptions. Run `sunny restore status`, and tell the merchants to check them.
           runbook: docs/reference/alerts.md#sunnyinvoicesheld
       - alert: SunnyRenewalsRefused
         expr: sunny_invoices_refused > 0
@@ -578,7 +578,8 @@ groups:
           description: >-
             Renewals or their payments are over ten minutes late. Run `sunny links check`, and see
             whether the shard is overloaded. A subscription that has moved from Stripe renews only
-            once the merchant's key can read its end there.
+            once the merchant's key can read its end there. After a restore, run
+            `sunny restore status`: renewals wait for records and for their merchants.
           runbook: docs/reference/alerts.md#sunnyrenewalsoverdue
       - alert: SunnySanctionsHit
         expr: sunny_sanctions_hits > 0

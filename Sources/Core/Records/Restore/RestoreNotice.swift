@@ -25,6 +25,8 @@ public struct RestoreNotice: Hashable, Sendable {
 
     public let id: RestoreNoticeID
     public let owner: MerchantMode
+    /// The restored moment. The replay of the later archive leaves out the catalog and settings.
+    public let restored: Timestamp
     /// The end of the archive.
     public let from: Timestamp
     /// The opening of the copy.
@@ -41,9 +43,10 @@ public struct RestoreNotice: Hashable, Sendable {
 
     public init(
         id: RestoreNoticeID, owner: MerchantMode, from: Timestamp, until: Timestamp,
-        hasSubscriptions: Bool
+        restored: Timestamp? = nil, hasSubscriptions: Bool
     ) {
         (self.id, self.owner, self.from, self.until) = (id, owner, min(from, until), until)
+        self.restored = min(restored ?? from, from, until)
         resumes = hasSubscriptions ? until.advanced(byMilliseconds: Self.waitMilliseconds) : nil
     }
 
@@ -121,7 +124,7 @@ extension RestoreNotice: StoredRecord {
 
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, owner, from, until)
-        writer.fields(version, resumes, confirmed)
+        writer.fields(restored, version, resumes, confirmed)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -129,6 +132,7 @@ extension RestoreNotice: StoredRecord {
         owner = try reader.field()
         from = try reader.field()
         until = try reader.field()
+        restored = try reader.field()
         version = try reader.field()
         resumes = try reader.field()
         confirmed = try reader.field()

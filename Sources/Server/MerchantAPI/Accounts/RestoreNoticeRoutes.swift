@@ -44,5 +44,6 @@ extension RestoreNotice: APIObject {
             writer.member("start", from.seconds)
         }
         writer.member("renewals_resume_at", resumes?.seconds)
+        writer.member("settings_as_of", restored.seconds)
     }
 }

@@ -73,7 +73,8 @@ components:
     RestoreNotice:
       type: object
       additionalProperties: false
-      required: [id, object, confirmed_at, created, livemode, lost_period, renewals_resume_at]
+      required: [id, object, confirmed_at, created, livemode, lost_period, renewals_resume_at,
+        settings_as_of]
       properties:
         id: {type: string}
         object: {type: string, enum: [restore_notice]}
@@ -91,6 +92,9 @@ components:
         renewals_resume_at:
           description: Renewals wait until then. Null for a merchant without subscriptions.
           type: [integer, "null"]
+        settings_as_of:
+          description: Products, prices, payment links and fraud rules are back at this time.
+          $ref: "#/components/schemas/Time"
 
     RestoreNoticeList:
       type: object

@@ -27,6 +27,7 @@ struct MerchantNotices {
                     id: RestoreNoticeID(stem: owner.stem(of: name)), owner: owner,
                     from: from.advanced(byMilliseconds: lead),
                     until: until.advanced(byMilliseconds: lead),
+                    restored: restoration.stamp.advanced(byMilliseconds: lead),
                     hasSubscriptions: await hasSubscriptions(owner))
                 // An interrupted opening has told it. The three days count from this one.
                 let told: RestoreNotice? = await shard.replica.stored(notice.id.stem)

@@ -9,7 +9,7 @@ import { Action } from "../parts/Action";
 const PATH = "/v1/restore_notices";
 
 function Banner({ of, onDone }: { of: RestoreNotice; onDone: () => void }): JSX.Element {
-  const { id, lost_period, renewals_resume_at } = of;
+  const { id, lost_period, renewals_resume_at, settings_as_of } = of;
   const run = async (_: unknown, key: string): Promise<string> => {
     await post(`${PATH}/${id}/confirm`, {}, { key });
     return "The restore is confirmed.";
@@ -28,6 +28,8 @@ function Banner({ of, onDone }: { of: RestoreNotice; onDone: () => void }): JSX.
       The gateway was restored from a backup. Changes from {formatFullTime(lost_period.start)} to
       {" "}{formatFullTime(lost_period.end)} may be lost. Compare them with your own records, and
       repeat lost cancellations.
+      {settings_as_of < lost_period.start
+        && ` Products, prices and fraud rules are as of ${formatFullTime(settings_as_of)}.`}
       {renewals_resume_at !== null
         && ` Unless you confirm, renewals wait until ${formatFullTime(renewals_resume_at)}.`}
     </Notice>
