@@ -28,7 +28,7 @@ package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
     private var startedCount = 0
     private var turns = CardTurns()
     /// The invoices that a restore has held back.
-    private var held: Set<InvoiceID> = []
+    private(set) var held: Set<InvoiceID> = []
     /// The invoices that await the operator.
     private var refused: Set<InvoiceID> = []
     /// The invoices that await a key, each with the credentials' version at its last check.

@@ -11,7 +11,7 @@ from support.browser import running_browser, visitor
 from support.console import Person
 from support.console_pages import DESK, Tab
 from support.restores import lost_after
-from support.site import Site, SiteCluster, must
+from support.site import Site, SiteCluster, must, refused
 from support.splits import client
 from support.waiting import eventually
 
@@ -77,6 +77,7 @@ def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -
     assert confirmed["confirmed_at"] == confirmed["renewals_resume_at"]
     assert call(confirm, notice["id"]) == confirmed
     eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["open"], ["open"]])
+    assert refused(1, "restore", "status", *copy.asked).count("held_invoice in_") == 1
     must("restore", "resume-renewals", "--merchant", lifted_id, "--note", "asked", *copy.asked)
     eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["paid"], ["open"]])
     must("clock", "advance", "2d", "--wait", 0, *copy.asked)

@@ -118,6 +118,13 @@ struct Adoption {
         }
         (self.node, self.page, self.acquirers, self.banks) = (node, page, acquirers, banks)
         shardCount = try page.foundingShards ?? node.page().shards.count
+        if !OutputOption.isJSONAsked,
+            try node.page().version ?? 0 < ClusterFeature.restoreNotices.version.rawValue
+        {
+            Console.complain(
+                "sunny: warning: in this cluster version no merchant is told of the restore, and "
+                    + "no renewal waits: interrupt this, and run sunny cluster version --raise")
+        }
         let earlier = (page.doubts ?? []).filter(\.isOpen).map(\.fromMilliseconds).min()
         since = Timestamp(milliseconds: min(time, earlier ?? time) - Doubt.marginMilliseconds)
         report = Report(

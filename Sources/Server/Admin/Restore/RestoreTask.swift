@@ -11,11 +11,13 @@ package struct RestoreTask: Codable, Sendable {
         case closed, window
         case lostSale = "lost_sale"
         case heldOrder = "held_order"
-        case double, matching, question, renewals, unlisted
+        case double, matching, question, renewals
+        case heldInvoice = "held_invoice"
+        case unlisted
     }
 
     package let kind: Kind
-    /// A break's id, a source, or a merchant with its mode.
+    /// A break, an invoice, a source, or a merchant with its mode.
     package let id: String
     package let what: String
     package let remedy: String
@@ -71,6 +73,14 @@ extension RestoreTask {
             remedy: "have the merchant repeat them, and confirm the notice in its console; or run "
                 + "sunny restore resume-renewals --merchant \(merchant) --note TEXT",
             merchant: merchant)
+    }
+
+    init(held invoice: InvoiceID) {
+        self.init(
+            kind: .heldInvoice, id: "\(invoice)",
+            what: "the invoice is not collected, as it may have been charged or canceled",
+            remedy: "have the merchant void it, charge it or mark it as paid in its console, or by "
+                + "POST /v1/invoices/\(invoice)/void or /pay")
     }
 
     /// Nil for a break that no restore has caused.

@@ -23,11 +23,11 @@ package struct RestoreTasksPage: Codable, Sendable {
             return
         }
         // The breaks come last, as windows and the matching end by opening them.
-        guard let (waits, isMatching) = await RenewalWaits(node).standing(),
+        guard let (waits, held, isMatching) = await RenewalWaits(node).standing(),
             let answers = try? await MoneyOperations(node).ask(.breaks(areOpen: true))
         else { return nil }
         var found = (restore.doubts ?? []).compactMap { RestoreTask($0) }
-        found += waits.map { RestoreTask($0) }
+        found += waits.map { RestoreTask($0) } + held.map { RestoreTask(held: $0) }
         var isCut = false
         for case .breaks(let breaks) in answers {
             found += breaks.compactMap { RestoreTask($0) }
@@ -41,13 +41,17 @@ package struct RestoreTasksPage: Codable, Sendable {
         if !tasks.isEmpty { nameMerchants(await MerchantAccounts(node).accounts() ?? []) }
     }
 
-    /// A payment or a payout has its merchant's slot, which few merchants share.
+    /// An object has its merchant's slot, which few merchants share.
     private mutating func nameMerchants(_ accounts: [Account]) {
         let bySlot = Dictionary(grouping: accounts) { $0.id.stem.slot }
         for place in tasks.indices {
             let subject = String(tasks[place].id.prefix { $0 != ":" })
             let named = MerchantID(subject)
-            guard let stem = named?.stem ?? PaymentID(subject)?.stem ?? PayoutID(subject)?.stem,
+            let stems = [
+                named?.stem, PaymentID(subject)?.stem, PayoutID(subject)?.stem,
+                InvoiceID(subject)?.stem,
+            ]
+            guard let stem = stems.compactMap({ $0 }).first,
                 let fitting = bySlot[stem.slot]?.filter({ named == nil || $0.id == named }),
                 fitting.count == 1
             else { continue }

@@ -17,6 +17,8 @@ package actor RenewalWaitService: AnsweringService {
 
     /// A merchant's newest notices: more restores than three days have room for.
     private static let noticeCountMax = 100
+    /// As many as a shard lists of its breaks. The next ones follow as these end.
+    private static let heldCountMax = 1000
 
     package init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
 
@@ -69,6 +71,10 @@ package actor RenewalWaitService: AnsweringService {
         var answer = RenewalWaitAsk.Answer(waits: waiting.compactMap(wait), next: page.next)
         answer.isMatchingSales =
             await shard.services.first(SubscriberService.self)?.isMatchingSales == true
+        if ask.after == nil, let held = await shard.services.first(InvoicingService.self)?.held {
+            let own = held.filter { shard.holds($0.stem.slot) }.sorted { $0.stem < $1.stem }
+            answer.heldInvoices = Array(own.prefix(Self.heldCountMax))
+        }
         return shard.hasEnded ? nil : answer
     }
 
@@ -104,6 +110,8 @@ package struct RenewalWaitAsk: ServiceAsk {
         package let next: String?
         /// Whether invoices may still claim an adopted charge, which otherwise gets a break.
         package var isMatchingSales = false
+        /// Only with the first page.
+        package var heldInvoices: [InvoiceID] = []
     }
 
     package static let tag: [UInt8] = [103]
@@ -125,11 +133,14 @@ package struct RenewalWaitAsk: ServiceAsk {
 }
 
 extension RenewalWaitAsk.Answer: BinaryCodable {
-    package func encode(to writer: inout ByteWriter) { writer.fields(waits, next, isMatchingSales) }
+    package func encode(to writer: inout ByteWriter) {
+        writer.fields(waits, next, isMatchingSales, heldInvoices)
+    }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
         waits = try reader.field()
         next = try reader.field()
         isMatchingSales = try reader.field()
+        heldInvoices = try reader.field()
     }
 }

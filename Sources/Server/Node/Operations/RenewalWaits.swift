@@ -15,13 +15,15 @@ package actor RenewalWaits: NodePart {
     /// One for each merchant and mode; nil when a shard does not answer.
     package func all() async -> [RenewalWait]? { await standing()?.waits }
 
-    /// The same, and whether any shard still matches adopted charges with invoices.
-    package func standing() async -> (waits: [RenewalWait], isMatchingSales: Bool)? {
+    /// The same, the held invoices, and whether any shard still matches adopted charges.
+    package func standing() async -> (
+        waits: [RenewalWait], held: [InvoiceID], isMatchingSales: Bool
+    )? {
         guard let answers = await ask(of: nil, lifts: false) else { return nil }
         var seen: Set<MerchantMode> = []
         let waits = answers.flatMap(\.waits).sorted { $0.until > $1.until }
         return (
-            waits.filter { seen.insert($0.owner).inserted },
+            waits.filter { seen.insert($0.owner).inserted }, answers.flatMap(\.heldInvoices),
             answers.contains(where: \.isMatchingSales)
         )
     }
