@@ -42,7 +42,8 @@ def test_the_listed_benchmarks_run_every_script() -> None:
 
 def test_the_files_that_the_maps_of_the_code_name_exist() -> None:
     files = output("git", "ls-files", "--cached", "--others", "--exclude-standard")
-    for page in ("CONTRIBUTING.md", "docs/internals/architecture.md"):
+    pages = [f"docs/internals/{it}.md" for it in ("architecture", "walkthroughs", "tests")]
+    for page in ("CONTRIBUTING.md", *pages):
         named = re.findall(r"`([\w+/-]+\.(?:swift|py))`", (ROOT / page).read_text())
         gone = [it for it in named if f"/{it}\n" not in files and f"\n{it}\n" not in files]
         assert named and gone == [], page
