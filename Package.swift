@@ -135,7 +135,7 @@ let core = layer(
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
         room("Records", ["Payments", "Primitives"]),
-        room("Billing", ["Payments", "Primitives"]),
+        room("Billing", ["Payments", "Primitives", "Records"]),
         room("WebWire"),
         room("Connectors", ["Payments", "Primitives", "WebWire"]),
         room("ISO8583", ["Primitives"]),
@@ -154,7 +154,7 @@ let core = layer(
         room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
         room("Rules"),
-        room("Firewall", ["Primitives", "Rules"]),
+        room("Firewall", ["Primitives"]),
         room("Lake", ["Primitives", "WebWire"]),
         room("Analytics", ["Lake", "Primitives", "WebWire"]),
         room("Law", ["Payments", "Primitives", "Rules"]),
@@ -170,7 +170,10 @@ let core = layer(
         room("StripeConnector", ["Connectors", "Payments", "Primitives", "WebWire", crypto]),
         room(
             "Moving",
-            ["Billing", "Connectors", "Payments", "Primitives", "StripeConnector", "WebWire"]),
+            [
+                "Billing", "Connectors", "Payments", "Primitives", "Records", "StripeConnector",
+                "WebWire",
+            ]),
     ])
 
 let system = layer(
@@ -254,7 +257,10 @@ let server = layer(
         room("Archive", ["Cluster", "Environment", "Primitives", "StateStore"]),
         room(
             "Requests",
-            ["Environment", "Payments", "Primitives", "Risk", "Rules", "Telemetry", "Vault"]),
+            [
+                "Environment", "Payments", "Primitives", "Records", "Risk", "Rules", "Telemetry",
+                "Vault",
+            ]),
         room(
             "Links",
             [
@@ -265,52 +271,52 @@ let server = layer(
             "Gateway",
             [
                 "Archive", "Clearing", "Cluster", "Connectors", "Environment", "ISO20022", "Law",
-                "Links", "Packs", "Payments", "Primitives", "Requests", "Resilience", "Risk",
-                "Routing", "Rules", "StateStore", "Telemetry", "Topology", "Vault", deque,
+                "Links", "Packs", "Payments", "Primitives", "Records", "Requests", "Resilience",
+                "Risk", "Routing", "Rules", "StateStore", "Telemetry", "Topology", "Vault", deque,
             ]),
         room(
             "Queries",
             [
                 "Clearing", "Cluster", "Environment", "Gateway", "Payments", "Primitives",
-                "StateStore", "Topology", "Vault",
+                "Records", "StateStore", "Topology", "Vault",
             ]),
         room(
             "Treasury",
             [
                 "BankFiles", "Clearing", "Cluster", "Connectors", "Environment", "Gateway",
-                "ISO20022", "Links", "Payments", "Primitives", "StateStore", "Topology", "WebWire",
+                "ISO20022", "Links", "Payments", "Primitives", "Records", "StateStore", "Topology",
+                "WebWire",
             ]),
         room(
             "Setups",
             [
                 "Cluster", "Connectors", "Environment", "Gateway", "Links", "Payments",
-                "Primitives", "Risk", "Routing", "Vault",
+                "Primitives", "Records", "Risk", "Routing", "Vault",
             ]),
         room(
             "Invoicing",
             [
-                "Billing", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "Law",
-                "Links", "Payments", "Primitives", "StateStore", "Telemetry", "Topology",
-                "Treasury", "Vault", "WebWire",
+                "Billing", "Clearing", "Cluster", "Environment", "Gateway", "Payments",
+                "Primitives", "Records", "StateStore", "Telemetry", "Topology", "Treasury", "Vault",
+                "WebWire",
             ]),
         room(
             "Deliveries",
             [
-                "Cluster", "Environment", "Gateway", "Payments", "Primitives", "StateStore",
-                "Telemetry", "Vault",
+                "Cluster", "Environment", "Gateway", "Payments", "Primitives", "Records",
+                "StateStore", "Telemetry", "Vault",
             ]),
         room(
             "Insight",
             [
                 "Cluster", "Environment", "Filings", "Gateway", "Lake", "Payments", "Primitives",
-                "Queries", "Risk", "StateStore", "Topology", "Treasury",
+                "Queries", "Records", "Risk", "StateStore", "Topology", "Treasury",
             ]),
         room(
             "Lifecycle",
             [
-                "Archive", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "Law",
-                "Links", "Packs", "Payments", "Primitives", "Risk", "StateStore", "Topology",
-                "Vault",
+                "Clearing", "Cluster", "Environment", "Gateway", "Law", "Links", "Packs",
+                "Payments", "Primitives", "Records", "Risk", "StateStore", "Topology", "Vault",
             ]),
         room(
             "Recovery",
@@ -323,20 +329,20 @@ let server = layer(
             "StoredCards",
             [
                 "Cluster", "Connectors", "Environment", "Gateway", "Links", "Payments",
-                "Primitives", "StateStore", "Topology",
+                "Primitives", "Records", "StateStore", "Topology",
             ]),
         room(
             "Mover",
             [
                 "Billing", "Cluster", "Connectors", "Environment", "Gateway", "Invoicing", "Links",
-                "Moving", "Payments", "Primitives", "StateStore", "StripeConnector", "Telemetry",
-                "Topology", "Vault", "WebWire",
+                "Moving", "Payments", "Primitives", "Records", "StateStore", "StripeConnector",
+                "Vault", "WebWire",
             ]),
         room(
             "CardFiles",
             [
-                "CardText", "Cluster", "Environment", "Gateway", "Links", "Payments",
-                "Primitives", "StateStore", "StoredCards", "Topology", "Vault", crypto,
+                "CardText", "Cluster", "Environment", "Gateway", "Links", "Payments", "Primitives",
+                "Records", "StateStore", "StoredCards", "Topology", "Vault", crypto,
             ]),
         .target(name: "CDocuments", sources: ["document.c"]),
         .target(name: "CWebAssets", sources: ["assets.c"]),
@@ -344,8 +350,8 @@ let server = layer(
         room(
             "MerchantAPI",
             [
-                "CDocuments", "Environment", "Firewall", "Payments", "Primitives", "Requests",
-                "Risk", "Rules", "Telemetry", "Vault", "WebAssets", "WebWire",
+                "CDocuments", "Environment", "Firewall", "Payments", "Primitives", "Records",
+                "Requests", "Risk", "Rules", "Telemetry", "Vault", "WebAssets", "WebWire",
             ], excluding: ["openapi"]),
         .target(name: "CLanguages", sources: ["languages.c"]),
         room(
@@ -365,7 +371,8 @@ let server = layer(
             "MerchantConsole",
             [
                 "Analytics", "Environment", "Firewall", "Lake", "Law", "MerchantAPI", "Payments",
-                "Primitives", "Requests", "Risk", "Rules", "Vault", "WebAssets", "WebWire",
+                "Primitives", "Records", "Requests", "Risk", "Rules", "Vault", "WebAssets",
+                "WebWire",
             ]),
         room(
             "WebLink",
@@ -379,12 +386,12 @@ let server = layer(
         room(
             "Node",
             [
-                "AdyenConnector", "Archive", "CardFiles", "CardText", "Clearing", "Cluster",
-                "Connectors", "DebitLink", "Deliveries", "Dialects", "EdgeWire", "Environment",
-                "Firewall", "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight",
-                "Invoicing", "Journal", "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI",
-                "MerchantConsole", "Mover", "Packs", "Payments", "PaystackConnector",
-                "PixConnector", "Primitives", "Queries", "Raft", "Sanctions", "Setups",
+                "AdyenConnector", "Archive", "CardFiles", "Clearing", "Cluster", "Connectors",
+                "DebitLink", "Deliveries", "Dialects", "EdgeWire", "Environment", "Firewall",
+                "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight", "Invoicing",
+                "Journal", "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole",
+                "Mover", "Packs", "PayerPages", "Payments", "PaystackConnector", "PixConnector",
+                "Primitives", "Queries", "Raft", "Records", "Recovery", "Sanctions", "Setups",
                 "StateStore", "StoredCards", "StripeConnector", "Telemetry", "Topology", "Treasury",
                 "Vault", "WebLink", "WebWire",
             ]),
@@ -393,7 +400,7 @@ let server = layer(
             "Edge",
             [
                 "EdgeWire", "Environment", "Firewall", "MerchantAPI", "MerchantConsole",
-                "Primitives", "Resilience", "Telemetry", "Vault",
+                "PayerPages", "Primitives", "Resilience", "Telemetry", "Vault",
             ]),
         room("AdminWire"),
         room(
@@ -411,7 +418,8 @@ let server = layer(
                 "CRulePacks", "Clearing", "Cluster", "ConfigText", "Connectors", "DebitLink",
                 "Dialects", "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583",
                 "ISO8583Link", "Keyring", "Law", "Links", "MAC", "MerchantAPI", "Node", "NodeTLS",
-                "Payments", "Primitives", "Routing", "Telemetry", "Topology", "Vault", "WebWire",
+                "Payments", "Primitives", "Records", "Routing", "Telemetry", "Topology", "Vault",
+                "WebWire",
             ], settings: unoptimized),
         room(
             "Remote",
@@ -426,8 +434,9 @@ let server = layer(
                 "ConfigText", "Connectors", "Environment", "Filings", "Firewall", "Gateway",
                 "ISO8583Connector", "Insight", "Keyring", "Law", "Lifecycle", "Links",
                 "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier",
-                "Payments", "Primitives", "Renewal", "Requests", "Resilience", "Risk", "Routing",
-                "Rules", "Settings", "Telemetry", "Topology", "Treasury", "Vault", "WebWire",
+                "Payments", "Primitives", "Records", "Recovery", "Renewal", "Requests",
+                "Resilience", "Risk", "Routing", "Settings", "Telemetry", "Topology", "Treasury",
+                "Vault", "WebWire",
             ]),
     ])
 
@@ -476,10 +485,9 @@ let simulation = layer(
                 "ISO8583", "ISO8583Connector", "Insight", "Keyring", "Lake", "Law", "Lifecycle",
                 "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Paillier",
                 "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
-                "Processors", "Resilience", "Risk", "Routing", "SQLiteDisk", "Sanctions",
-                "Settings",
-                "StateStore", "StripeConnector", "Telemetry", "Topology", "Treasury", "Vault",
-                "WebWire", deque, heap,
+                "Processors", "Records", "Recovery", "Resilience", "Risk", "Routing", "SQLiteDisk",
+                "Sanctions", "Settings", "StateStore", "StripeConnector", "Telemetry", "Topology",
+                "Treasury", "Vault", "WebWire", deque, heap,
             ]),
     ])
 
@@ -498,25 +506,25 @@ let commandLine = layer(
                 "Admin", "Archive", "Bank", "CProcess", "Chaos", "Cluster", "ConfigText",
                 "Connectors", "Dialects", "Environment", "HSM", "HTTPClient", "ISO8583",
                 "ISO8583Link", "Journal", "Keyring", "Lake", "Links", "MAC", "Node", "NodeTLS",
-                "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote",
-                "Renewal", "Routing", "Settings", "StateStore", "Telemetry", "Topology",
+                "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Records",
+                "Remote", "Renewal", "Routing", "Settings", "StateStore", "Telemetry", "Topology",
                 "Transport", "Vault", "WebWire", argumentParser, logging, nio, nioPosix, nioSSL,
             ]),
         room(
             "Evidence",
             [
-                "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Links",
-                "MerchantAPI", "Node", "Primitives", "Settings", "Transport", argumentParser,
+                "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Links", "MerchantAPI",
+                "Node", "Primitives", "Recovery", "Settings", "Transport", argumentParser,
             ], settings: unoptimized),
         room(
             "BatchCommands",
             [
                 "Acquirer", "Admin", "BankFiles", "Boosting", "CardFiles", "CardText", "Clearing",
                 "CommandKit", "ConfigText", "Connectors", "Environment", "Filings", "FraudLab",
-                "Gateway", "Insight", "Journal", "Lake", "Law", "Lifecycle", "Node", "NodeTLS",
-                "Packs", "Paillier", "Payments", "Primitives", "Reconciliation", "Remote",
-                "Requests", "Risk", "Routing", "Sanctions", "Settings", "Telemetry", "Topology",
-                "Treasury", "Vault", "WebWire", argumentParser, logging,
+                "Gateway", "Insight", "Journal", "Lake", "Law", "Node", "NodeTLS", "Packs",
+                "Paillier", "Payments", "Primitives", "Reconciliation", "Records", "Recovery",
+                "Remote", "Requests", "Risk", "Routing", "Sanctions", "Settings", "Telemetry",
+                "Topology", "Treasury", "Vault", "WebWire", argumentParser, logging,
             ]),
         room(
             "Commands",
@@ -526,18 +534,19 @@ let commandLine = layer(
                 "Environment", "Evidence", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583",
                 "ISO8583Link", "Ingress", "Journal", "Keyring", "Lifecycle", "Links", "MAC",
                 "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "OpenPGP", "Payments",
-                "PostQuantum", "Primitives", "ProcessorHost", "Processors", "Renewal", "Requests",
-                "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology",
-                "Transport", "Vault", "WebLink", "WebWire", argumentParser, logging,
+                "PostQuantum", "Primitives", "ProcessorHost", "Processors", "Records", "Recovery",
+                "Renewal", "Requests", "Rules", "Settings", "Signing", "StateStore", "Telemetry",
+                "Tokens", "Topology", "Transport", "Vault", "WebLink", "WebWire", argumentParser,
+                logging,
             ], settings: unoptimized),
         room(
             "Daemon",
             [
                 "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Connectors", "Edge",
-                "Environment", "Evidence", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583",
-                "ISO8583Link", "Ingress", "Insight", "Inspection", "Journal", "Keyring", "Lake",
-                "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "OpenPGP",
-                "Packs", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal", "Resilience",
+                "Environment", "Evidence", "Gateway", "HSM", "HTTPClient", "ISO8583", "ISO8583Link",
+                "Ingress", "Insight", "Inspection", "Journal", "Keyring", "Lake", "Links", "MAC",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "OpenPGP", "Packs", "Payments",
+                "PostQuantum", "Primitives", "Records", "Remote", "Renewal", "Resilience",
                 "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology", "Transport",
                 "Vault", "WebWire", "Webhooks", argumentParser, logging, lifecycle,
             ]),
@@ -545,8 +554,8 @@ let commandLine = layer(
             "OperatorConsole",
             [
                 "Admin", "Chaos", "CommandKit", "ConfigText", "Environment", "Ingress",
-                "MerchantConsole", "NodeTLS", "Payments", "Primitives", "Settings", "Tokens",
-                "Transport", "Vault", "WebAssets", "WebWire", "Webhooks", argumentParser, logging,
+                "MerchantConsole", "NodeTLS", "Payments", "Primitives", "Records", "Settings",
+                "Tokens", "Transport", "Vault", "WebAssets", "Webhooks", argumentParser, logging,
             ], settings: unoptimized),
         program(
             "sunny",
@@ -558,9 +567,9 @@ let commandLine = layer(
                 "Connectors", "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM",
                 "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Lake",
                 "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
-                "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Remote", "Settings",
-                "Simulator", "StateStore", "Topology", "Transport", "Vault", argumentParser, deque,
-                heap, histogram, nio, nioHTTP1, nioPosix, nioSSL, nioTLS,
+                "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Records", "Remote",
+                "Settings", "Simulator", "StateStore", "Topology", "Transport", "Vault",
+                argumentParser, deque, heap, histogram, nio, nioHTTP1, nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
@@ -622,7 +631,7 @@ let package = Package(
     targets: core + system + server + simulation + commandLine + [
         tests(of: "Primitives"),
         tests(
-            of: "Payments", ["CAllocations", "Clearing", "Connectors", "Primitives"],
+            of: "Payments", ["CAllocations", "Clearing", "Connectors", "Primitives", "Records"],
             excluding: ["Golden"], optimized: true),
         tests(of: "Liveness", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Gossip", ["Primitives", "ScriptKit"], optimized: true),
@@ -638,8 +647,9 @@ let package = Package(
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Resilience", ["Primitives"], optimized: true),
-        tests(of: "Billing", ["Connectors", "Moving", "Payments", "Primitives", "WebWire"]),
-        tests(of: "Moving", ["Billing", "Connectors", "Payments", "Primitives", "WebWire"]),
+        tests(
+            of: "Billing", ["Connectors", "Moving", "Payments", "Primitives", "Records", "WebWire"]),
+        tests(of: "Moving", ["Payments", "Primitives", "Records", "WebWire"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Lake", ["Environment", "Primitives", "Remote"]),
@@ -647,13 +657,9 @@ let package = Package(
         tests(of: "Paillier", ["Primitives"]),
         tests(of: "EdgeWire", ["Firewall", "MerchantAPI", "Primitives", "Vault"]),
         tests(of: "Rules", ["Primitives"]),
-        tests(of: "Firewall", ["Primitives", "Rules"]),
+        tests(of: "Firewall", ["Primitives"]),
         tests(
-            of: "Tokens",
-            [
-                "Environment", "MerchantAPI", "Payments", "Primitives", "Requests", "Simulator",
-                "Vault", "WebWire",
-            ]),
+            of: "Tokens", ["Environment", "WebWire"]),
         tests(of: "Law", ["ConfigText", "Payments", "Primitives", "Settings"]),
         tests(of: "Sanctions", ["Primitives", "Vault"]),
         tests(of: "CardText", ["Payments", "Primitives"]),
@@ -688,15 +694,15 @@ let package = Package(
             [
                 "Archive", "CAllocations", "CardFiles", "CardText", "Clearing", "Cluster",
                 "Connectors", "Deliveries", "Dialects", "Environment", "FraudLab", "ISO8583",
-                "Insight", "Keyring", "Law", "Lifecycle", "Links", "Node", "Packs",
-                "Payments", "Primitives", "Queries", "Requests", "Resilience", "Risk", "Rules",
-                "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",
+                "Insight", "Keyring", "Law", "Lifecycle", "Links", "Node", "Packs", "Payments",
+                "Primitives", "Queries", "Records", "Recovery", "Requests", "Resilience", "Risk",
+                "Rules", "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",
             ], excluding: ["Golden"]),
         tests(
             of: "MerchantAPI",
             [
-                "Environment", "Firewall", "Payments", "Primitives", "Requests", "Telemetry",
-                "Tokens", "WebWire",
+                "Environment", "Firewall", "PayerPages", "Payments", "Primitives", "Records",
+                "Requests", "Telemetry", "Tokens", "WebWire",
             ]),
         tests(
             of: "Ingress",
@@ -714,22 +720,22 @@ let package = Package(
             of: "Simulator",
             [
                 "Chaos", "Cluster", "Connectors", "Dialects", "EdgeWire", "Environment", "Gateway",
-                "ISO8583",
-                "Journal", "Linearizability", "Links", "MerchantAPI", "Node", "Payments",
-                "PeerWire", "Primitives", "Raft", "StateStore", "Vault",
+                "ISO8583", "Journal", "Linearizability", "Links", "MerchantAPI", "Node", "Payments",
+                "PeerWire", "Primitives", "Raft", "Records", "StateStore", "Vault",
             ], optimized: true),
         tests(
             of: "Settings",
             [
                 "Cluster", "ConfigText", "Connectors", "Environment", "Gateway", "Links",
-                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Topology", "WebWire",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Records", "Topology",
+                "WebWire",
             ]),
         tests(of: "Chaos", ["ConfigText", "Primitives"]),
         tests(
             of: "Reconciliation",
             ["Acquirer", "Admin", "Connectors", "ISO8583", "Payments", "Primitives", grdb]),
-        tests(of: "Admin", ["AdminWire", "Payments", "Primitives", "Vault"]),
-        tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
+        tests(of: "Admin", ["AdminWire", "Primitives", "Records", "Vault"]),
+        tests(of: "MerchantConsole", ["Payments", "Primitives", "Records", "Requests"]),
         tests(
             of: "HTTPClient",
             [
