@@ -1,8 +1,8 @@
 import Admin
 import CommandKit
 import NodeTLS
-import Payments
 import Primitives
+import Records
 import Renewal
 import Settings
 import Synchronization

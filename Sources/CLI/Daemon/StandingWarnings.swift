@@ -5,6 +5,7 @@ import Logging
 import Node
 import Payments
 import Primitives
+import Records
 import Renewal
 import Settings
 import Telemetry

@@ -2,7 +2,7 @@ import Admin
 import CommandKit
 import Environment
 import NodeTLS
-import Payments
+import Records
 import Settings
 
 /// The audit log: its pages, and the check of `sunny audit --verify`.

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 
 extension CollectionProgress {
     public init(_ payment: Payment) {

@@ -1,8 +1,9 @@
 import ConfigText
 import Node
 import NodeTLS
-package import Payments
+import Payments
 import Primitives
+package import Records
 import Settings
 import Vault
 

@@ -4,8 +4,8 @@ import ConfigText
 import Gateway
 import Links
 package import Node
-import Payments
 import Primitives
+import Records
 import Recovery
 import Settings
 

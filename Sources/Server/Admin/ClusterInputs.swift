@@ -1,8 +1,8 @@
 import Cluster
 import Environment
 package import Node
-import Payments
 import Primitives
+import Records
 import Topology
 
 /// Hands the leadership of a shard to a node.

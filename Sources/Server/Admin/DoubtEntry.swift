@@ -1,7 +1,7 @@
 import Clearing
 import Node
-import Payments
 import Primitives
+import Records
 import Settings
 import Treasury
 

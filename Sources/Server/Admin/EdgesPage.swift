@@ -1,8 +1,8 @@
 import Cluster
 import Environment
 package import Node
-import Payments
 import Primitives
+import Records
 import Topology
 
 /// `GET /admin/edges`: the edges that are connected to any member. No list of edges is stored.

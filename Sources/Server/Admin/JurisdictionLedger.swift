@@ -7,6 +7,7 @@ package import Law
 package import Node
 package import Payments
 package import Primitives
+import Records
 import Topology
 import Treasury
 

@@ -2,6 +2,7 @@ import Gateway
 package import Node
 package import Payments
 package import Primitives
+package import Records
 import Settings
 
 /// `/admin/merchants`: the accounts of the cluster, for operators and scripts.

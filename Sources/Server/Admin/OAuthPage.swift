@@ -3,6 +3,7 @@ import MerchantAPI
 package import Node
 import Payments
 import Primitives
+import Records
 import Requests
 import Settings
 

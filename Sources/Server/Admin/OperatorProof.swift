@@ -2,8 +2,8 @@ import AdminWire
 import ConfigText
 import Environment
 package import NodeTLS
-import Payments
 package import Primitives
+import Records
 import Synchronization
 
 // The signature of an operator's request. The command signs a text that names the node, the time

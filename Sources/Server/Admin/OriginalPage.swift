@@ -1,8 +1,8 @@
 import Gateway
 import Links
 import Node
-import Payments
 import Primitives
+import Records
 import Recovery
 
 /// The part of `/admin/restore` about the cluster that a copy replaces.

@@ -1,7 +1,7 @@
 import Node
 import Packs
-import Payments
 import Primitives
+import Records
 import Vault
 import WebWire
 

@@ -4,8 +4,8 @@ import Law
 import Links
 import Node
 package import Packs
-import Payments
 import Primitives
+import Records
 import Settings
 import Vault
 import WebWire

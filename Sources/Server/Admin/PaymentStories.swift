@@ -3,6 +3,7 @@ import ISO8583Connector
 package import Node
 import Payments
 import Primitives
+import Records
 import Settings
 
 // `/admin/payment`: the life of payments, event by event, for support.

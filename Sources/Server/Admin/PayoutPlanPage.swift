@@ -3,6 +3,7 @@ import Gateway
 package import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/payout-plan?merchant=ID&mode=test`: when and where a merchant is paid.
 package struct PayoutPlanPage: Codable, Sendable {

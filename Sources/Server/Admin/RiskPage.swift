@@ -1,8 +1,8 @@
 import ConfigText
 import Gateway
 package import Node
-import Payments
 import Primitives
+import Records
 import Risk
 import Vault
 

@@ -3,6 +3,7 @@ package import Node
 import Packs
 import Payments
 import Primitives
+import Records
 import Treasury
 
 /// `GET /admin/sanctions`: the hits that hold payouts; with `merchant=ID`, all of one merchant.

@@ -4,6 +4,7 @@ import Links
 package import Node
 import Payments
 import Primitives
+import Records
 import Treasury
 
 /// Sets the lead of the test clock, in milliseconds.

@@ -2,6 +2,7 @@ import Cluster
 package import Node
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// A split, as pages and answers show it.

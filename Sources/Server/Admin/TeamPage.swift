@@ -3,6 +3,7 @@ import MerchantConsole
 package import Node
 import Payments
 import Primitives
+import Records
 import Settings
 import WebWire
 

@@ -3,6 +3,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 
 /// The reason why a command about a team was not carried out.
 enum TeamFailure: Error, Sendable {

@@ -3,8 +3,8 @@ import Gateway
 import Keyring
 import Lifecycle
 import Node
-import Payments
 import Primitives
+import Records
 import Settings
 
 /// The answer to `POST /admin/vault/erase`.

@@ -1,6 +1,7 @@
 import Node
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// `GET /admin/work`: the work that is set aside or paused.

@@ -4,6 +4,7 @@ import Environment
 package import Gateway
 package import Payments
 package import Primitives
+package import Records
 
 /// A run's request to the leader of its merchant's shard. From version 24 of the cluster on.
 package enum CardFileAsk: Sendable {

@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 package import Primitives
+package import Records
 import Topology
 
 /// The part of card files that runs at a shard's leader. It remembers no run: each ask is checked

@@ -4,6 +4,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Reads the methods of an owner's customers in the order of their ids. Their numbers stay sealed,

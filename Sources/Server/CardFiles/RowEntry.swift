@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StoredCards
 
 /// The records of one entry of an import, over those of the replica. Loop only.

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StoredCards
 
 /// Commits the rows of a verified file. Each row commits whole, with its customer and its aliases,

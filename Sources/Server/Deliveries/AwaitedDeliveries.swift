@@ -1,5 +1,6 @@
 import Gateway
 import Payments
+import Records
 
 /// The sessions whose pages wait until the shop has answered `checkout.session.completed`.
 ///

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 
 /// The subjects of the billing events that wait for one endpoint. A value without I/O.
 ///

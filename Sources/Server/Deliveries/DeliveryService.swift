@@ -1,8 +1,9 @@
 import Cluster
 public import Environment
 public import Gateway
-public import Payments
+package import Payments
 package import Primitives
+public import Records
 import StateStore
 import Telemetry
 import Vault

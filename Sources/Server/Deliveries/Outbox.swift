@@ -1,5 +1,6 @@
 import Environment
 import Payments
+import Records
 
 /// The deliveries to one enabled endpoint. Belongs to `DeliveryService`.
 final class Outbox {

@@ -2,6 +2,7 @@ package import Environment
 import Links
 package import Payments
 package import Primitives
+package import Records
 public import Telemetry
 import Topology
 

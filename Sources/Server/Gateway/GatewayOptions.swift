@@ -1,6 +1,7 @@
 public import Environment
 public import Payments
 public import Primitives
+public import Records
 import Risk
 public import Routing
 

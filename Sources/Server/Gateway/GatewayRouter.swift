@@ -5,6 +5,7 @@ public import Environment
 package import Links
 public import Payments
 public import Primitives
+public import Records
 import Resilience
 import StateStore
 package import Topology

@@ -5,6 +5,7 @@ import Environment
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 import StateStore
 import Vault
 

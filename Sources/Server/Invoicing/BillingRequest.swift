@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import Vault
 
 // A command that pays is answered in a later entry than the one that decides it. The first entry

@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// Does one step that a subscription or an invoice takes by itself. The caller holds no lane. Loop

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Creates or updates a customer, and has the engine apply the parameters that belong to billing.
 struct ChangeCustomerBilling: RecordCommand {

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // A test clock's own work. Each entry leaves a state from which another leader goes on.
 //

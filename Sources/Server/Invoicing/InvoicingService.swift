@@ -4,6 +4,7 @@ package import Environment
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 import StateStore
 import Telemetry
 

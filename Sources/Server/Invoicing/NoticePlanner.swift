@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Gives the subscriptions from before version 26 of the cluster their timer for

@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 // Joins the feature folders: the only file of this target that a new resource changes.
 

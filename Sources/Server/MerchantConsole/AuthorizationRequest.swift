@@ -1,5 +1,5 @@
 import MerchantAPI
-import Payments
+import Records
 import WebWire
 
 /// The query of `/oauth/authorize` (RFC 6749, section 4.1.1), whose client exists and has

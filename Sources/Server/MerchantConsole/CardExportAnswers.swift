@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// An owner's part in the approval of a card export.

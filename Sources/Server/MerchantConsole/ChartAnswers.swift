@@ -2,6 +2,7 @@ import Analytics
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 import WebWire
 

@@ -1,5 +1,6 @@
 package import MerchantAPI
 package import Payments
+import Records
 import Requests
 
 extension APIError {

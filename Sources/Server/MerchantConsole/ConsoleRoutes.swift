@@ -1,5 +1,5 @@
 import MerchantAPI
-import Payments
+import Records
 
 // Everything below /console/api, and who may call it. `TeamRole` has the permissions of each role.
 

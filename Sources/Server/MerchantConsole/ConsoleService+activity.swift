@@ -2,6 +2,7 @@ import Environment
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 // Figures and logs: totals from the merchant's shard, the rest from the memory of all nodes.

@@ -2,6 +2,7 @@ import Environment
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 // A change is logged before it is made, and its result afterwards, as an operator's is.

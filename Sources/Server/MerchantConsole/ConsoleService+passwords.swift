@@ -1,7 +1,7 @@
 import Environment
 import MerchantAPI
-import Payments
 import Primitives
+import Records
 import Requests
 import Vault
 import WebWire

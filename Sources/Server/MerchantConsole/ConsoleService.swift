@@ -3,6 +3,7 @@ package import Law
 package import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 import WebAssets
 

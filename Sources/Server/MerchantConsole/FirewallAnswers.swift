@@ -2,6 +2,7 @@ import Firewall
 package import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Rules
 
 /// A merchant's rules about requests. No key can change them, so that they hold against a stolen

@@ -1,6 +1,7 @@
 import MerchantAPI
-package import Payments
+import Payments
 import Primitives
+import Records
 import Requests
 
 /// A merchant's OAuth clients, its grants to clients, and the calls of the consent page.

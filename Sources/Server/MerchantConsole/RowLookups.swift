@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Facts that a page shows beside the ids in its rows, in one request for all rows. An id that the

@@ -3,6 +3,7 @@ package import Gateway
 import Moving
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 import WebWire
 

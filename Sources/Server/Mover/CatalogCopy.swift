@@ -4,6 +4,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The kinds of Stripe's objects that belong to no customer.

@@ -5,6 +5,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The result of one step of a run, which the service commits.

@@ -5,6 +5,7 @@ import Invoicing
 import Moving
 import Payments
 import Primitives
+import Records
 import StateStore
 import WebWire
 

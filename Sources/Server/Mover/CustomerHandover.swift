@@ -6,6 +6,7 @@ import Invoicing
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Takes a copied customer's `HandoverStep`s until it rests. Loop only.

@@ -3,6 +3,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The records that one of Stripe's customers becomes, before they are compared with the stored

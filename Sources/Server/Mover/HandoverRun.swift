@@ -3,6 +3,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import StateStore
 import Vault
 import WebWire

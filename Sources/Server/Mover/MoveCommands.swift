@@ -3,6 +3,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StripeConnector
 
 extension ShardGateway {

@@ -4,6 +4,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 
 /// Applies `SourceEdits` to the rows of a customer that has been cut over. Loop only.
 struct MovedEdits {

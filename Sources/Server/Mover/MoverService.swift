@@ -4,6 +4,7 @@ package import Gateway
 import Moving
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 // A run is a chain of steps, each of which ends with one entry. A new leader finds the move due,

@@ -5,6 +5,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Passes a shop's request on to Stripe, while that bills its customer. Loop only.

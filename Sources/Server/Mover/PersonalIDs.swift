@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Erases the imported ids of customers that are personal data, such as email addresses. They are

@@ -6,6 +6,7 @@ import Invoicing
 import Moving
 import Payments
 import Primitives
+import Records
 import Vault
 import WebWire
 

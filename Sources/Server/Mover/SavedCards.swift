@@ -4,6 +4,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The cards that the gateway's pages have saved at Stripe. Each has a native id, and is never

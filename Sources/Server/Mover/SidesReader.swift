@@ -3,6 +3,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Reads both sides of a copied customer. The caller holds it in its `Source`. Loop only.

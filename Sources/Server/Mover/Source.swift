@@ -4,6 +4,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// One merchant's account at Stripe, in one mode, for the term of a shard's leader.

@@ -5,6 +5,7 @@ import Gateway
 import Moving
 import Payments
 import Primitives
+import Records
 import Vault
 import WebWire
 

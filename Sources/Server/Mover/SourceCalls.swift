@@ -5,6 +5,7 @@ import Links
 import Moving
 import Payments
 import Primitives
+import Records
 import StripeConnector
 import WebWire
 

@@ -1,7 +1,8 @@
 import Cluster
 import Gateway
-package import Payments
+import Payments
 import Primitives
+package import Records
 
 /// Writes and reads the audit log, at the leader of the operators' shard.
 package actor AuditLog: NodePart {

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // A node's copy of a record of the operators. It comes from the node's replica of their shard, or
 // from a peer with a newer one, so that no request waits for that shard or needs its quorum.

@@ -1,7 +1,7 @@
 import Cluster
 import Environment
-import Payments
 package import Primitives
+import Records
 package import Topology
 
 /// Runs the judge of a canary on the leader of the meta group, which is a blue node.

@@ -5,6 +5,7 @@ import Links
 import MerchantAPI
 package import Payments
 import Primitives
+package import Records
 import Topology
 
 // The merchants, fees and links of every node's file. Once all nodes agree, merchants

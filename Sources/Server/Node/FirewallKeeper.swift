@@ -5,6 +5,7 @@ import Gateway
 package import MerchantAPI
 import Payments
 package import Primitives
+import Records
 
 // The firewall's policy comes to a node as a `BookCopy`. Peers also ask each other:
 //

@@ -3,6 +3,7 @@ import Environment
 package import Gateway
 package import Payments
 package import Primitives
+package import Records
 
 // Requests of the node itself and of operators. Each goes to the leader of its shard.
 

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 package import Payments
 import Primitives
+package import Records
 import Topology
 
 /// The feature flags, as this node has them. Loop only.

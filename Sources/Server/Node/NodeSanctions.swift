@@ -1,8 +1,8 @@
 import Environment
 import Gateway
 import Packs
-import Payments
 import Primitives
+import Records
 import Sanctions
 
 /// Looks for names in the node's copy of the sanctions list, off the loop.

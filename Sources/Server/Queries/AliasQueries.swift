@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Translates between the imported ids of one merchant and mode and their native ones.
 struct AliasQueries {

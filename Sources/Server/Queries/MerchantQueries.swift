@@ -2,6 +2,7 @@ package import Cluster
 package import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // Answers merchants' queries from a replica that has passed a read barrier.

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Reads coupons, promotion codes, tax rates and test clocks. Whether the first two can be redeemed

@@ -1,6 +1,7 @@
 public import Environment
 public import Payments
 public import Primitives
+public import Records
 
 /// The shards as the API sees them. Callers run on the node's loop.
 public protocol MerchantGateway: Sendable {

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+import Records
 
 /// A merchant's query to a shard.
 public enum MerchantQuery: Sendable {

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 public import Telemetry
 
 /// An authenticated and validated command of a merchant, for the merchant's shard.

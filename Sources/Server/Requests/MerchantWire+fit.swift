@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // Checks beyond the bytes: an answer against its question, and a page against the size of a frame.
 

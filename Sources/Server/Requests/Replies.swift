@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// The outcome of a command.
 public enum CommandReply: Sendable {

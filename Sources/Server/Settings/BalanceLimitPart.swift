@@ -1,6 +1,7 @@
 import ConfigText
 import Gateway
 import Payments
+import Records
 
 // How far refunds may take a merchant below zero, as the configuration file has it: a number for
 // every currency, or a mapping of currencies to numbers. Without the key there is no limit.

@@ -8,6 +8,7 @@ public import MerchantAPI
 public import Node
 public import NodeTLS
 public import Payments
+public import Records
 import Routing
 import Topology
 public import Vault

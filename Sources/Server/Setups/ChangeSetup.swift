@@ -3,6 +3,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 
 /// A caller's command about a setup intent, up to the question to the issuer.
 struct ChangeSetup: RecordCommand {

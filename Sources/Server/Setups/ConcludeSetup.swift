@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Commits the answer of an issuer or a processor, or the end of a challenge.
 struct ConcludeSetup: RecordCommand {

@@ -1,6 +1,7 @@
 import Cluster
 import Gateway
 import Payments
+import Records
 
 extension CommandContext {
     /// The fact that ends the wait of a subscription whose `pending_setup_intent` this is, once it

@@ -5,6 +5,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import Risk
 import Routing
 import Vault

@@ -4,6 +4,7 @@ package import Environment
 package import Gateway
 package import Payments
 import Primitives
+import Records
 
 /// Runs a shard's setup intents, and watches those that wait for a customer or a processor.
 package actor SetupService: SetupRole {

@@ -5,6 +5,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 
 /// Brings in a card that the merchant has saved at its processor. Loop only.
 struct CardImport {

@@ -3,6 +3,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Makes and performs the orders that release all cards of a customer or a merchant. The methods

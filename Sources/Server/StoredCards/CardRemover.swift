@@ -5,6 +5,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Removes released cards at their processors. The scheduler repeats a removal whose entry stays.

@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Follows the changes that processors make to their cards. A notification only prompts a read, so
 /// notifications may be late, repeated or in any order.

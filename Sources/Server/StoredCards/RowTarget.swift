@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 package import Payments
 import Primitives
+import Records
 
 /// The record that an id in a card file stands for, which need not exist yet.
 package struct RowTarget: Sendable {

@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 package import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -4,6 +4,7 @@ import Environment
 import Gateway
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 // Stores merchants' files, and sends their evidence to acquirers.

@@ -6,6 +6,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// The effects of a batch's lines, before they are committed together.

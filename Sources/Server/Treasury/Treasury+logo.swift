@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 extension Treasury {
     /// Keeps the new logo from expiring, and lets the old one expire.

@@ -4,6 +4,7 @@ import Environment
 package import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // Makes payouts, by hand and by schedule, and orders them from the bank.

@@ -6,6 +6,7 @@ package import Gateway
 import Links
 package import Payments
 package import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// Worlds begin on 1 April, so that the first period has 30 days.

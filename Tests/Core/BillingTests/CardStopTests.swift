@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Stops, limits, faults and new defaults")

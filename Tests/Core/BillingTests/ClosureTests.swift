@@ -1,6 +1,6 @@
 import Billing
-import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Billing after a merchant's closure")

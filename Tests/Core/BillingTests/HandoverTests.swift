@@ -2,6 +2,7 @@ import Billing
 import Moving
 import Payments
 import Primitives
+import Records
 import Testing
 import WebWire
 

@@ -3,6 +3,7 @@ import Connectors
 import Moving
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite struct NextInvoiceTests {

@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// `World` itself checks at every step that no attempt begins while one runs, that an invoice gets

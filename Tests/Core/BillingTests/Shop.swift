@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The merchant's side of a `World`: its catalog, and its usual requests.

@@ -1,6 +1,7 @@
 import Billing
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// One merchant with one customer, and a shell for the engine: it loads rows, commits decisions,

@@ -1,6 +1,7 @@
 import Moving
 import Payments
 import Primitives
+import Records
 import Testing
 import WebWire
 

@@ -1,6 +1,7 @@
 import Moving
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Changes at Stripe after a cut-over")

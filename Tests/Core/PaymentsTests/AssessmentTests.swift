@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite struct AssessmentTests {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// 3-D Secure in live mode, at processors, and from other providers.

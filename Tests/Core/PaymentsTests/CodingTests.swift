@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The properties of every binary form.

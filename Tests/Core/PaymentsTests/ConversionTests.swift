@@ -2,6 +2,7 @@ import Clearing
 import Connectors
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// A payment of 100 dollars to a merchant that settles in euros.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// What merchants are told, and how far it reached them.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// Every stored field that can hold text is emptied by an erasure, or is listed here with the

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The shard's own check of a portal's actions, which no page gets past.

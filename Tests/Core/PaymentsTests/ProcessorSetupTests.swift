@@ -1,6 +1,7 @@
 import Connectors
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("A setup intent at a processor")

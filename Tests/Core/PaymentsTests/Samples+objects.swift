@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// A merchant's other objects, in each of their forms.
 extension Samples {

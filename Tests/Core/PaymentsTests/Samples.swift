@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// One value of each form that is ever written, with every optional part once there and once
 /// absent.

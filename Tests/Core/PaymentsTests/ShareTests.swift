@@ -1,6 +1,7 @@
 import Foundation
 import Payments
 import Primitives
+import Records
 import Testing
 
 extension Samples {

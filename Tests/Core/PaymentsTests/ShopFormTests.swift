@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The forms of version 18, whose bytes never change.

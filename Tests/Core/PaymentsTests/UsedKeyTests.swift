@@ -60,7 +60,7 @@ import Testing
             .confirm(method: Fixture.visa))
         let (payment, sent) = (again.payment, again.payment.attempts[0].created)
         let uses = try [confirmed(), again, confirmed(from: 99)].map {
-            FirstUse.reference(try request($0).attemptReference)
+            FirstUse.reference(try request(of: $0).attemptReference)
         }
         let fits = (uses + [.running, .object("pi_other")]).map {
             $0.fitsEarlierAttempt(of: payment, since: sent)

@@ -3,6 +3,7 @@ import Connectors
 import Foundation
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Waits and their deadlines")

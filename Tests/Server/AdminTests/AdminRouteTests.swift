@@ -1,7 +1,7 @@
 import Admin
 import AdminWire
-import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Admin routes")

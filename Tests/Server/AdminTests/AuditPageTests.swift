@@ -1,6 +1,6 @@
 import Admin
-import Payments
 import Primitives
+import Records
 import Testing
 import Vault
 

@@ -1,6 +1,7 @@
 import Deliveries
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The order in which an endpoint gets billing's events.

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The forms of version 10 for logos, receipts and exports.

@@ -3,6 +3,7 @@ import CardText
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The keys and approvals of a merchant's card files.

@@ -2,6 +2,7 @@ import Foundation
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The forms of sessions and links that need version 10 of the cluster.

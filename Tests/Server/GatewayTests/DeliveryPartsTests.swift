@@ -2,6 +2,7 @@ import Deliveries
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The entries in which a shard commits its webhooks' progress.

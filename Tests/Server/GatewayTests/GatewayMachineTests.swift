@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 import Testing
 

@@ -4,6 +4,7 @@ import Gateway
 import Lifecycle
 import Payments
 import Primitives
+import Records
 import Recovery
 import Risk
 import StateStore

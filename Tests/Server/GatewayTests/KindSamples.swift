@@ -3,6 +3,7 @@ import Gateway
 import Packs
 import Payments
 import Primitives
+import Records
 import Requests
 import StateStore
 import Testing

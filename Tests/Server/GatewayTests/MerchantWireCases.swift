@@ -1,5 +1,6 @@
 import Gateway
 import Payments
+import Records
 
 // The cases of peer messages, without their values. A new case of a type does not
 // compile here, and once it has its name here, a test fails until it is among the samples.

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// Answers that fit their question, and pages that are too large.

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// Messages that decoding rejects, and answers that do not fit their question.

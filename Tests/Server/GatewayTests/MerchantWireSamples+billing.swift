@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// A customer's billing. Its personal texts name Ada Lovelace.
 enum BillingSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages about products and prices, of version 10.
 extension WireSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages of the payment page, of version 7.
 extension WireSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages of the console, from version 7 on.
 extension WireSamples {

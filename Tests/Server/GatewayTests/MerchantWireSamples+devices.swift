@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages about devices and their sales, of version 17.
 extension WireSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages of version 5.
 extension WireSamples {

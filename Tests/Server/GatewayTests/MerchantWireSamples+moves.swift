@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 enum MoveSamples {
     private static let owner = MerchantMode(merchant: Samples.merchant, isLive: false)

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages about OAuth clients and grants, of version 14.
 extension WireSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Requests and answers about objects other than payments.
 extension WireSamples {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The customer portal. Its personal texts name Ada Lovelace.
 enum PortalSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // Messages of fraud screening, of version 7, and of its lists, of version 15.
 extension WireSamples {

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// A named value of each form that goes over the links between nodes, with every optional part once
 /// there and once absent.

@@ -4,6 +4,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 import Simulator
 import StateStore
 import Synchronization

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Risk
 import Rules
 import Testing

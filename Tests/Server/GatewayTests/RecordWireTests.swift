@@ -2,6 +2,7 @@ import Foundation
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 import Testing
 

@@ -5,6 +5,7 @@ import Law
 import Lifecycle
 import Payments
 import Primitives
+import Records
 import StateStore
 import Testing
 import Treasury

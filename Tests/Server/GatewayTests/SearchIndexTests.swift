@@ -1,7 +1,7 @@
 import Gateway
-import Payments
 import Primitives
 import Queries
+import Records
 import StateStore
 import Testing
 

@@ -1,6 +1,6 @@
 import Gateway
-import Payments
 import Queries
+import Records
 import Requests
 import StateStore
 import Testing

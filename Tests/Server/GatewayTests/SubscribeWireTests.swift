@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// The forms of sessions and links that need version 23 of the cluster.

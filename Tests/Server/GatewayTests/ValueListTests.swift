@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 import Testing
 
 /// A shelf that takes each change that it decides.

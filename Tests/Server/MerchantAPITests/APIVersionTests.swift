@@ -1,6 +1,6 @@
 import Foundation
 import MerchantAPI
-import Payments
+import Records
 import Requests
 import Testing
 

@@ -1,5 +1,6 @@
 import MerchantAPI
 import Payments
+import Records
 import Requests
 import Testing
 

@@ -4,6 +4,7 @@ import MerchantAPI
 import PayerPages
 import Payments
 import Primitives
+import Records
 import Requests
 import Synchronization
 import Telemetry

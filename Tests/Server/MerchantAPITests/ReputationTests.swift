@@ -1,6 +1,6 @@
 import Environment
 import MerchantAPI
-import Payments
+import Records
 import Testing
 
 extension Reputation {

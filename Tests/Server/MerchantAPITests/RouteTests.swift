@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Testing
 
 @Suite("Routes, and the checks in front of them")

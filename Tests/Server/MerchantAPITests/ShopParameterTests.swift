@@ -1,6 +1,6 @@
 import MerchantAPI
-import Payments
 import Primitives
+import Records
 import Requests
 import Testing
 

@@ -1,6 +1,7 @@
 import MerchantConsole
 import Payments
 import Primitives
+import Records
 import Requests
 import Testing
 

@@ -7,6 +7,7 @@ import Links
 import MerchantAPI
 import Node
 import Payments
+import Records
 import Settings
 import Testing
 import WebWire

@@ -1,5 +1,6 @@
 import Gateway
 import Payments
+import Records
 import Simulator
 import Testing
 

@@ -2,7 +2,7 @@ import Admin
 import ArgumentParser
 import CommandKit
 import ConfigText
-import Payments
+import Records
 
 struct CardsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

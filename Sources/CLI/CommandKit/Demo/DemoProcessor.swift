@@ -10,6 +10,7 @@ import Node
 import Payments
 package import ProcessorHost
 import Processors
+import Records
 import WebWire
 
 /// A simulated processor of a demo: `stripe`, `adyen:page`, `stripe:page:merchant`.

@@ -1,7 +1,6 @@
 import Archive
 import ArgumentParser
 import CommandKit
-import Node
 import Primitives
 import Recovery
 import Settings

@@ -3,6 +3,7 @@ import ArgumentParser
 import CommandKit
 import ConfigText
 import Payments
+import Records
 
 struct FeaturesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

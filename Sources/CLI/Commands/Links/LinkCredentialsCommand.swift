@@ -4,6 +4,7 @@ import CommandKit
 import ConfigText
 import Glibc
 import Payments
+import Records
 
 struct LinkCredentialsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

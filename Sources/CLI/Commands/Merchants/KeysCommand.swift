@@ -2,8 +2,8 @@ import Admin
 import ArgumentParser
 import CommandKit
 import ConfigText
-import Payments
 import Primitives
+import Records
 import Transport
 import Vault
 

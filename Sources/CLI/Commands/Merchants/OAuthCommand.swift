@@ -6,6 +6,7 @@ import MerchantAPI
 import MerchantConsole
 import Payments
 import Primitives
+import Records
 import Tokens
 import Transport
 

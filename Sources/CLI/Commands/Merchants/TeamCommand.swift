@@ -5,6 +5,7 @@ import ConfigText
 import MerchantConsole
 import Payments
 import Primitives
+import Records
 import Transport
 
 struct MerchantTeamCommand: ParsableCommand {

@@ -4,8 +4,8 @@ import CommandKit
 import ConfigText
 import Environment
 import Glibc
-import Payments
 import Primitives
+import Records
 import Transport
 import Vault
 

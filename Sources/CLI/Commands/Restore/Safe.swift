@@ -1,9 +1,7 @@
 import Cluster
 import CommandKit
 import ConfigText
-import Environment
 import Keyring
-import Node
 import Settings
 import Topology
 import Vault

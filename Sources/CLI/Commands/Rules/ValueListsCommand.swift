@@ -1,8 +1,8 @@
 import ArgumentParser
 import CommandKit
 import ConfigText
-import Payments
 import Primitives
+import Records
 import Requests
 
 struct ValueListsCommand: ParsableCommand {

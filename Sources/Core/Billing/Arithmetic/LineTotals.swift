@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 /// Computes the discounts and taxes of lines. Each line is rounded by itself, and totals are sums.
 enum LineTotals {

@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 /// Divides in 128 bits, and rounds to amounts that a currency can pay.
 struct Rounding {

@@ -1,5 +1,5 @@
-package import Payments
 package import Primitives
+package import Records
 
 /// The boundaries of a subscription's periods. Each is computed from the anchor, in UTC, so that a
 /// short month shifts no later one: 31 January gives 28 February, 31 March and 30 April.

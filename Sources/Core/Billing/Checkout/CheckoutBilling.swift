@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// Quotes the subscription of a payment page, and creates it once its payer has succeeded. Both
 /// take the steps of `SubscriptionStart`, so the page shows the invoice that follows.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Finds the amounts of a page's subscription by making it. Its changes are thrown away.
 struct PageQuote {

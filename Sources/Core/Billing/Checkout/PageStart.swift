@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Creates the subscription of a session whose payer has succeeded. The amount due of its first
 /// invoice is that of the page, and any difference goes to the customer's balance.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The commands about a customer's own billing facts, and its deletion.
 struct CustomerCommands {

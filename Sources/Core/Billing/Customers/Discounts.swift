@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Redeems coupons and promotion codes, and says which discounts apply.
 struct Discounts {

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 
 /// Lets only one purchase of a customer have a code for first purchases. Several may carry one, as
 /// a payer starts again after a decline, so each attempt is checked as well as each redemption.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 //   finalizes ─▶ scheduled ─▶ running ─┬─ succeeded ─▶ none (paid)
 //                   ▲           ▲      └─ failed ─┬─▶ scheduled, while retries are left

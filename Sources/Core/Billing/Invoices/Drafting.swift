@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Makes drafts, and fills them with lines.
 struct Drafting {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Decides what follows a running attempt that has brought no money. The caller stores the invoice.
 struct Dunning {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The merchant's commands about a whole invoice.
 struct InvoiceCommands {

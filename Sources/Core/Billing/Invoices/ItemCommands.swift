@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The merchant's commands about invoice items, and about the lines of a draft.
 struct ItemCommands {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Applies a merchant's parameters to the amount of an invoice item.
 struct ItemPricing {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Tries failed invoices at once when another method becomes their default. Such an attempt does
 /// not count, and leaves the retry days as they are.

@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 
 /// Resumes an invoice that may have failed for its link's credential.
 struct NewKey {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Makes invoice items, and keeps the customer's list of those that are on no invoice yet.
 struct PendingItems {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Answers which invoice would come next. It takes the very steps that would make the invoice, and
 /// its changes are thrown away.

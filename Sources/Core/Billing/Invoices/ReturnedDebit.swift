@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+import Records
 
 /// Follows a debit that the payer's bank has taken back. Clients take `paid` as final, so the debt
 /// goes to the customer's balance. Each change of a return, or of a credit, books the difference:

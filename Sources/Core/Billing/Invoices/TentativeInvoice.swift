@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The invoice of a request with `error_if_incomplete`. The merchant learns of it, and of the
 /// request's changes, only if it is paid. The caller stores the invoice.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Keeps the credit for unused time off all invoices until that time is paid for. Such a credit
 /// stays a pending item, and its `creditedLines` name the invoices that it waits for.

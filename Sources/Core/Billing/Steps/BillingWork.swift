@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The records of one customer while the engine decides one input. Reading sees earlier changes,
 /// and throws for a row that the context lacks. Versions stay as stored until `decision()`.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Finds the prices, products, tax rates and payment methods that a command names.
 struct Catalog {

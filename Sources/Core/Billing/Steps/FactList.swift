@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Turns the changes of a `BillingWork` into facts. It gives each changed record its next version,
 /// and derives the events of customers, subscriptions, items and discounts from the differences.

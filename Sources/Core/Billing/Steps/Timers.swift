@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Derives the timers of the changed records, and the lists through which a customer's steps are
 /// found. It runs last in every decision, so no other type has to keep them right.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // Every period that began before a subscription's end gets its invoice:
 //

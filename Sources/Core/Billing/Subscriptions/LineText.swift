@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The descriptions of a subscription item's lines, in Stripe's words.
 struct LineText {

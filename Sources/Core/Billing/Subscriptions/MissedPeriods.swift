@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 
 /// Makes the invoices that a subscription still lacks when its merchant cancels it, as after an
 /// outage. They are those of its renewals, with the same ids.

@@ -1,5 +1,6 @@
-package import Payments
+import Payments
 package import Primitives
+import Records
 
 /// Prices the time of a subscription's items: whole periods, parts of one, and unused time.
 ///

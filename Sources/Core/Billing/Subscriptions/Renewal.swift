@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 
 /// The steps that a subscription takes by itself: its next period, the end of its trial, its
 /// expiry and its planned cancellation. None of them is ever refused.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Lets a subscription's status follow its invoices. One-off invoices have no effect on it.
 ///

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Updates a subscription, or resumes a paused one.
 struct SubscriptionChange {

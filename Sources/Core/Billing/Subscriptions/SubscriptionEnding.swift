@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Ends a subscription, and the collection of its invoices.
 struct SubscriptionEnding {

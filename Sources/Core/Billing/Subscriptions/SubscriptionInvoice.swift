@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Makes the invoices of a subscription, and starts their collection.
 struct SubscriptionInvoice {

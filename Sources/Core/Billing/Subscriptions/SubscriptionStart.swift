@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Creates a subscription with its first invoice.
 struct SubscriptionStart {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Applies and checks the parameters that the creation and the update of a subscription share.
 struct SubscriptionTerms {

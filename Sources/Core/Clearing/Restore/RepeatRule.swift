@@ -1,4 +1,3 @@
-import Payments
 import Primitives
 
 // May a charge repeat one that a restore has lost? Each lost charge gives the verdict of its

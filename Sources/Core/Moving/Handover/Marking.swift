@@ -1,5 +1,4 @@
 import Billing
-import Payments
 import Primitives
 import Records
 import WebWire

@@ -1,4 +1,3 @@
-import Payments
 import Primitives
 public import Records
 

@@ -1,4 +1,3 @@
-import Payments
 public import Records
 
 /// The reason why one of Stripe's objects does not move.

@@ -1,5 +1,3 @@
-import Primitives
-
 /// Reasons to reject an operator's command.
 public enum AccountRefusal: UInt8, Error, Hashable, Sendable {
     case exists = 0

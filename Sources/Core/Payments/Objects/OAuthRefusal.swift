@@ -1,5 +1,3 @@
-import Primitives
-
 /// Reasons to reject an `OAuthChange`.
 public enum OAuthRefusal: UInt8, Error, Hashable, Sendable {
     case missing = 0

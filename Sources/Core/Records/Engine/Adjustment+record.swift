@@ -1,5 +1,4 @@
 public import Payments
-import Primitives
 
 extension Adjustment: StoredRecord {
     public static var kind: RecordKind { .adjustment }

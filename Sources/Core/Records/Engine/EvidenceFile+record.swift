@@ -1,5 +1,4 @@
 public import Payments
-import Primitives
 
 extension EvidenceFile: StoredRecord {
     public static var kind: RecordKind { .file }

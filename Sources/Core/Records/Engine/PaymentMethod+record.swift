@@ -1,5 +1,4 @@
 public import Payments
-import Primitives
 
 extension PaymentMethod: StoredRecord {
     public static var kind: RecordKind { .method }

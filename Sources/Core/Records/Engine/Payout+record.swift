@@ -1,5 +1,4 @@
 public import Payments
-import Primitives
 
 extension Payout: StoredRecord {
     public static var kind: RecordKind { .payout }

@@ -4,6 +4,7 @@ import ConfigText
 import Node
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// Changes a merchant's import key or its approval of an export, and answers with `CardFilesPage`.

@@ -4,6 +4,7 @@ import ConfigText
 import Node
 import Payments
 import Primitives
+import Records
 import Settings
 
 /// `/admin/card-files?merchant=…&mode=…`: a merchant's import key, and its newest approval.

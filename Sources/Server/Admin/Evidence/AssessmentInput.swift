@@ -1,7 +1,7 @@
 import Cluster
 package import Node
-import Payments
 import Primitives
+import Records
 import Synchronization
 import Topology
 

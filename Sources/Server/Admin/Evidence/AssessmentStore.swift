@@ -4,6 +4,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 
 /// Reads and changes the recorded assessments.
 actor AssessmentStore: NodePart {

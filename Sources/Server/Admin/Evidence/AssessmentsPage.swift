@@ -1,5 +1,5 @@
-package import Payments
 package import Primitives
+package import Records
 
 /// A certification, an audit or a test that has to be repeated.
 package enum AssessmentKind: String, CaseIterable, Sendable {

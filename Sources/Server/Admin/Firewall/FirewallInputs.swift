@@ -1,7 +1,7 @@
 import Firewall
 import MerchantAPI
 package import Node
-import Payments
+import Records
 
 /// The answer to a change of the firewall.
 package struct FirewallOutcome: Codable, Sendable {

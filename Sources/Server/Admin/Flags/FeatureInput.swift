@@ -2,6 +2,7 @@ import Cluster
 package import Node
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// Sets or removes a rule of a feature flag, or removes all its rules.

@@ -1,6 +1,7 @@
 package import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/features`: the feature flags with their rules, and with `merchant` their values for it.
 package struct FeaturesPage: Codable, Sendable {

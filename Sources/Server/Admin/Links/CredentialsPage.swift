@@ -2,6 +2,7 @@ import MerchantAPI
 package import Node
 import Payments
 import Primitives
+import Records
 import Settings
 import Vault
 

@@ -1,6 +1,7 @@
 package import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/link-check?link=…`: the last check of a link that this node has started.
 package struct LinkCheckPage: Codable, Sendable {

@@ -3,6 +3,7 @@ import MerchantAPI
 import Node
 package import Payments
 import Primitives
+package import Records
 import Settings
 
 /// Changes the credential of a link. The secrets are in the body. The query, which is signed and

@@ -1,7 +1,7 @@
 import Gateway
 import Links
 package import Node
-import Payments
+import Records
 import Resilience
 
 /// Drains or opens a link, in one region or in all that have links. Their owners decide.

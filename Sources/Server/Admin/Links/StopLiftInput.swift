@@ -1,8 +1,8 @@
 import Cluster
 import Gateway
 package import Node
-import Payments
 import Primitives
+import Records
 
 /// Lifts the card stops that a link's declines have caused within a period, for all merchants.
 package struct StopLiftInput: AdminInput {

@@ -3,6 +3,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 
 /// Commits a command about an account, and answers with the account in JSON.
 struct AccountChange {

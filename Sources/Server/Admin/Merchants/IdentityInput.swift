@@ -1,6 +1,7 @@
 import Gateway
 import Node
 import Payments
+import Records
 
 /// The parts of a merchant's identity at one link. A part that is left out stays, and an empty one
 /// is removed.

@@ -2,6 +2,7 @@ import ConfigText
 package import Node
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// Adds a key, or one that replaces the key `number`. Only the key's digest is sent.

@@ -2,6 +2,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// Creates a merchant, or changes its settings. A setting that is left out stays.

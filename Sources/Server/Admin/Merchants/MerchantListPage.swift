@@ -2,6 +2,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/merchant-list?search=TEXT&after=ID`: one page of merchants, the newest first.
 ///

@@ -1,6 +1,7 @@
 import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/payout-list?merchant=ID&mode=live&after=po_…`: a merchant's payouts, the newest first.
 struct PayoutListPage: Encodable, Sendable {

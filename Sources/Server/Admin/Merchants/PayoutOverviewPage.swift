@@ -1,6 +1,7 @@
 import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/payout-overview?mode=live&only=held&after=ID`: the payouts of one page of merchants.
 ///

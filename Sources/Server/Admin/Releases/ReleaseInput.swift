@@ -2,6 +2,7 @@ import Cluster
 package import Node
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// A step of a blue-green release. Only `canary` reads the share and the limits, and only `switch`

@@ -1,6 +1,5 @@
 package import Node
 import Payments
-import Primitives
 import Records
 
 /// Lifts the wait of renewals for a merchant's confirmation after a restore.

@@ -4,7 +4,6 @@ import Node
 import Payments
 import Primitives
 import Records
-import Recovery
 import Treasury
 
 /// `/admin/restore-tasks`: the one list of `sunny restore status`, `sunny doctor` and the

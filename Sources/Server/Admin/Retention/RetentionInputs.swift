@@ -2,8 +2,8 @@ import Clearing
 import Gateway
 import Lifecycle
 import Node
-import Payments
 import Primitives
+import Records
 
 /// Asks all shards about their periods and holds.
 struct RetentionShards: Sendable {

@@ -3,6 +3,7 @@ import Lifecycle
 package import Node
 import Payments
 import Primitives
+import Records
 
 /// `/admin/retention`: the periods and passes of each jurisdiction, and the legal holds. Times are
 /// milliseconds since 1970.

@@ -1,8 +1,8 @@
 package import AdminWire
 import Cluster
 import Node
-package import Payments
 package import Primitives
+package import Records
 import Settings
 import Topology
 

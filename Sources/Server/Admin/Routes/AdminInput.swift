@@ -2,6 +2,7 @@ import ConfigText
 package import Node
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// The query of a change. The command line and the operators' console send a value of this type,

@@ -1,6 +1,6 @@
 package import AdminWire
 import Node
-import Payments
+import Records
 
 /// `POST /admin/SECTION/ACTION`: one action of an input.
 package struct AdminChange: Sendable {

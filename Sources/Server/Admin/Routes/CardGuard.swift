@@ -1,6 +1,7 @@
 import AdminWire
 import ConfigText
 import Payments
+import Records
 
 /// Refuses a change that has a card number in any text, by the field's name. Nothing can be removed
 /// from the audit log, so this comes before the signature and the log.

@@ -1,5 +1,5 @@
 package import Paillier
-import Payments
+import Records
 
 /// The body of a `TotalsInput`.
 package struct TotalsRequest: Codable, Sendable {

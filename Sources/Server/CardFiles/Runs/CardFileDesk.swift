@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 package import Primitives
+package import Records
 import Topology
 import Vault
 

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Encrypts a merchant's cards and then its mandates, a page in each call. A number is in clear
 /// only on the worker, between its seal and the cipher.

@@ -2,6 +2,7 @@ import CardText
 import Environment
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// Reads a file twice, as its damage shows only at its end. The first pass stores nothing, and

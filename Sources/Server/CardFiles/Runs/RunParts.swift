@@ -2,6 +2,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// The node, as a run uses it. Loop only.
 struct RunParts: Sendable {

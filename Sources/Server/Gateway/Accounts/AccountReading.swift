@@ -2,6 +2,7 @@ package import Cluster
 import Environment
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 
 extension Account {

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// The closing of a merchant. Its money goes on afterwards, as a chargeback may come months later,

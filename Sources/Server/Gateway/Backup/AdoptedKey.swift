@@ -1,7 +1,6 @@
 import Cluster
 import Payments
 import Primitives
-import StateStore
 import Vault
 
 /// The key of a `BackupRow.adopted` row, which names an adopted payment. The texts are stored.

@@ -3,6 +3,7 @@ import Cluster
 package import Links
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Gives adoptions their context and their facts, in a closed shard and in an open one. Loop only.

@@ -1,6 +1,5 @@
 import Clearing
 import Payments
-import Primitives
 
 /// Refuses a command that may repeat one whose key a restore has lost.
 struct AdoptionParticipant: PaymentParticipant {

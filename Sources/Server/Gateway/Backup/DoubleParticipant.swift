@@ -3,6 +3,7 @@ import Cluster
 import Environment
 package import Payments
 import Primitives
+import Records
 
 extension WatchedCharge {
     package var fact: ShardEvent { .backup(.charge(self)) }

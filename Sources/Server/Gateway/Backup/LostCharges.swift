@@ -2,7 +2,8 @@ package import Clearing
 import Cluster
 import Environment
 package import Payments
-package import Primitives
+import Primitives
+import Records
 
 /// Reads a shard's adopted charges and its window of doubt for `RepeatRule`. It returns the charges
 /// that can change a claimant's verdict, and decides nothing. Loop only.

@@ -1,7 +1,8 @@
 import Clearing
 import Cluster
-package import Payments
+import Payments
 import Primitives
+package import Records
 
 /// The rows that tell a restored copy until when a merchant number or terminal may have moved.
 /// `before` has a margin, and is archived ahead of the assignment; `after` dates the gained ones

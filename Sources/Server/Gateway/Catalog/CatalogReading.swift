@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 package import Primitives
+package import Records
 package import StateStore
 
 // Reads products, prices, coupons and promotion codes from a replica.

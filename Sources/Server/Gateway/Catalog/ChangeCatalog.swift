@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 
 /// A command about products and prices. A product's lane covers its prices, and a lookup key and a
 /// plan's id have lanes of their own.

@@ -3,6 +3,7 @@ import Environment
 import Links
 package import Payments
 import Primitives
+import Records
 
 // Sessions and links.
 //

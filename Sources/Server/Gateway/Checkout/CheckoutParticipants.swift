@@ -3,6 +3,7 @@ import Environment
 import Links
 import Payments
 import Primitives
+import Records
 
 /// Keeps a session in step with its payment, and the payment in the hands of the session's page.
 struct SessionParticipant: PaymentParticipant {

@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Reads sessions and links from a replica.

@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 
 // Orders against the catalog. A session keeps the lines with which it began; a payment link follows
 // its products.

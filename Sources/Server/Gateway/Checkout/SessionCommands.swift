@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 package import Primitives
+package import Records
 
 // Commands about a session that bring no card.
 

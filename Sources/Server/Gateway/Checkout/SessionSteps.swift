@@ -3,6 +3,7 @@ import Environment
 import Links
 package import Payments
 package import Primitives
+package import Records
 
 /// The steps of a session that payments and setups share. Callers hold the lane of its intent.
 package struct SessionSteps {

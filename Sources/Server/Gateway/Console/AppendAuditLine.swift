@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// Adds a line to the audit log. One at a time, as each has the digest of the line before it.

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 public import Primitives
+import Records
 import StateStore
 
 /// A line of the index of the audit log by merchant.

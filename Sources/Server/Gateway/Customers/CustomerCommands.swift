@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 import Primitives
+package import Records
 
 package struct CreateCustomer: RecordCommand {
     let update: CustomerUpdate

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 
 struct RegisterDevice: RecordCommand {
     let registration: DeviceRegistration

@@ -3,6 +3,7 @@ import Cluster
 import Environment
 import Payments
 import Primitives
+import Records
 import Telemetry
 import Vault
 

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 public import Primitives
+import Records
 package import StateStore
 package import Topology
 

@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Events with their objects, out of the feed and the objects' histories.

@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Events: each gets the next number in the feed of its merchant and mode, in the order of the log.

@@ -2,6 +2,7 @@ import Cluster
 package import Environment
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Asks a shard to search one page of rows for anything that depends on an account at a processor.

@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 package import Primitives
+package import Records
 package import StateStore
 import Vault
 

@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 /// Finds a card's declines from before version 26 of the cluster, which have left no standing, in

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Keeps the mandates of payment methods in step with their debits. It is a part of applying the

@@ -2,6 +2,7 @@ import Cluster
 import Links
 package import Payments
 import Primitives
+import Records
 
 /// The `payment_method_types` of intents, and the check of a confirmation against them.
 package struct MethodKinds {

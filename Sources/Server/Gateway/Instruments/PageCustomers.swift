@@ -3,6 +3,7 @@ package import Connectors
 package import Links
 package import Payments
 import Primitives
+import Records
 
 extension ShardGateway {
     /// The processor's customer for the page that a preparation makes.

@@ -4,6 +4,7 @@ import Environment
 import Links
 package import Payments
 package import Primitives
+import Records
 import Vault
 
 /// Asks processors about the cards that they keep.

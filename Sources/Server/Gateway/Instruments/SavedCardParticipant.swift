@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Gives a customer the card of an approved payment with `setup_future_usage`, and the method of
 /// a processor's page the card that was entered there.

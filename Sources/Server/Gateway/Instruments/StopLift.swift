@@ -2,6 +2,7 @@ import Cluster
 package import Environment
 import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Asks a shard to lift one page of the card stops that came through a link within a period. From

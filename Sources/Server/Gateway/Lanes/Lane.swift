@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 package import StateStore
 
 /// The right to change some rows, held from a decision until its commit. Commands without a common

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 
 /// The lanes of a shard that are held, with their waiters, for one term. Loop only.
 package actor LaneTable: LoopActor {

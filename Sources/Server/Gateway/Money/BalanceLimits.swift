@@ -1,4 +1,5 @@
 public import Payments
+public import Records
 
 /// The limits of merchants that have one. Only the leader that decides a refund uses them, so that
 /// nodes whose files differ for a moment do not diverge.

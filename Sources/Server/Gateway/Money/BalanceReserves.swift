@@ -2,6 +2,7 @@ import Cluster
 import Environment
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Reserves refunds and payouts against merchants' balances from their decision until their

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // The books, and the lists that follow from their entries.

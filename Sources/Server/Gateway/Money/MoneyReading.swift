@@ -2,6 +2,7 @@ package import Clearing
 package import Cluster
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 import Topology
 

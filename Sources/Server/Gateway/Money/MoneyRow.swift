@@ -1,6 +1,7 @@
 public import Clearing
 public import Payments
 public import Primitives
+import Records
 package import StateStore
 
 /// A row of settlement, payouts or evidence. From version 5 of the cluster on.

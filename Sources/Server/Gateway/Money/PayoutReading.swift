@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 extension Replica where Machine == GatewayMachine {

@@ -1,5 +1,5 @@
-public import Payments
 public import Primitives
+public import Records
 
 /// The result of looking for names on the cluster's sanctions list.
 public enum NameScreening: Sendable {

@@ -2,6 +2,7 @@ package import Cluster
 import Environment
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 /// A merchant's records as an app sees them: of endpoints, devices and their sales, and of the

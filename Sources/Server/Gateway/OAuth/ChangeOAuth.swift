@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // An app's endpoints and devices end when its grant may no longer write them. All three are in the

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// The devices of apps whose grants no longer keep them.

@@ -4,6 +4,7 @@ import Environment
 import Links
 import Payments
 import Primitives
+import Records
 
 // The deferred payments of one term, which a new leader finds among the open ones.
 //

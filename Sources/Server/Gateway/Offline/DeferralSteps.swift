@@ -4,6 +4,7 @@ import Environment
 import Links
 package import Payments
 import Primitives
+package import Records
 
 /// The decisions that begin a deferral and send it. Callers hold the payment's lane, and report
 /// its committed state to the queue. Loop only.

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 
 // Derives the outcome that a command waits for from the payment's state.
 

@@ -5,6 +5,7 @@ import Links
 import Packs
 package import Payments
 import Primitives
+import Records
 import Routing
 
 /// Gives the pure decisions of payments and setups their context.

@@ -5,6 +5,7 @@ import Environment
 package import Links
 package import Payments
 package import Primitives
+import Records
 import Telemetry
 
 /// Prepares a request about a payment, and passes it to the payment's actor as an order. Loop only.

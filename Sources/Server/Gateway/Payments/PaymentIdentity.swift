@@ -4,6 +4,7 @@ import Environment
 import Links
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// Gives a new payment its id. Where a processor over HTTPS may get the payment, the id follows

@@ -1,6 +1,6 @@
 import Environment
-import Payments
 import Primitives
+import Records
 
 /// A committed command whose outcome is still unknown. It belongs to its payment's actor.
 final class PendingCommand {

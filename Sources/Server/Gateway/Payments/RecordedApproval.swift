@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 import Primitives
+import Records
 
 /// An approval that only a settlement file, a processor's books or an adoption shows.
 ///

@@ -3,6 +3,7 @@ import Connectors
 import Environment
 package import Payments
 import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -5,6 +5,7 @@ import Environment
 import Links
 import Payments
 import Primitives
+import Records
 import Resilience
 import Telemetry
 

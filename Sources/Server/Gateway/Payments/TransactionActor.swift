@@ -4,6 +4,7 @@ import Environment
 import Links
 package import Payments
 import Primitives
+import Records
 import Telemetry
 
 // One active payment.

@@ -2,6 +2,7 @@ import Cluster
 package import Environment
 package import Payments
 import Primitives
+import Records
 
 /// Counts a term's declines by merchant and card, to stop card testing.
 package actor CardDeclines: LoopActor {

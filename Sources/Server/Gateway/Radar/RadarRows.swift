@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 package import Risk
 import StateStore
 

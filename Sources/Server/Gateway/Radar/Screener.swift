@@ -2,6 +2,7 @@ import Cluster
 import Environment
 package import Payments
 import Primitives
+import Records
 package import Risk
 import StateStore
 

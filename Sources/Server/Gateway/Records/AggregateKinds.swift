@@ -1,4 +1,5 @@
 package import Payments
+package import Records
 package import StateStore
 
 // The state store knows a kind by its number. All numbers are in `RecordKind.swift`.

@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 extension Replica where Machine == GatewayMachine {

@@ -2,6 +2,7 @@ package import Cluster
 import Environment
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 
 /// The shard, the merchant and the caller of a command. Loop only.

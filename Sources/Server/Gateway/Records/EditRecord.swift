@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 
 /// Runs a `RecordEdit`: the change of one record, whose pure decision depends on no other.
 struct EditRecord: RecordCommand {

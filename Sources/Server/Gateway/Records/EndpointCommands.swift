@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 struct CreateEndpoint: RecordCommand {

@@ -1,6 +1,7 @@
 import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Removes personal data from rows, on every replica.

@@ -1,6 +1,7 @@
 import Cluster
-package import Payments
+import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Invoices get their numbers while an entry is applied, in the order of the log. So the numbers

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 /// A change of a merchant's records. `CommandContext.commit` runs it:
 ///

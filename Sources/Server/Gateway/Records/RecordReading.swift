@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 
 // Retrieves and lists records of any kind.

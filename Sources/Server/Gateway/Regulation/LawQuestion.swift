@@ -1,6 +1,7 @@
 package import Law
 package import Payments
 package import Primitives
+import Records
 
 /// One command before the rule packs, at one stamp of its shard.
 package struct LawQuestion: Sendable {

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 
 /// Decides the commands that rule packs bind. Loop only.
 ///

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+import Records
 
 // The sums and marks that stand for removed payments and payouts. The books keep their sums too.
 

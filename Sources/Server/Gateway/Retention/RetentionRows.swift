@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 // The rows of retention, which the leader writes whole. From version 16 of the cluster on.

@@ -3,6 +3,7 @@ import Environment
 package import Links
 package import Payments
 import Primitives
+import Records
 import Routing
 
 /// Chooses the link of a new attempt: by the policy, or without one the first that is usable. Loop

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 package import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Keeps the value lists of a term's merchants in memory, so that a rule reads no disk.

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 /// The value lists of a merchant in one mode.
 package struct ListShelf: Sendable {

@@ -1,5 +1,6 @@
-package import Payments
+import Payments
 import Primitives
+package import Records
 import Risk
 
 /// The texts of a row by which lists and counts know a person.

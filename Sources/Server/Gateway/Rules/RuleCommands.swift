@@ -1,6 +1,7 @@
 import Cluster
 import Payments
 import Primitives
+import Records
 import Rules
 
 // Rules and value lists share a lane, so that no rule names a list that is being deleted.

@@ -2,6 +2,7 @@ import Cluster
 import Packs
 import Payments
 import Primitives
+import Records
 
 /// Looks up the records that rules need.
 struct RuleSources: Sendable {

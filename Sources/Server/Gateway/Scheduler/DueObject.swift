@@ -1,6 +1,7 @@
 import Cluster
 public import Payments
 public import Primitives
+import Records
 import StateStore
 
 // The due rows: an index of payments and records by the time at which their timers fire. They are

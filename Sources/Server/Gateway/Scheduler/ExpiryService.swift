@@ -4,6 +4,7 @@ package import Environment
 import Links
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Ends holds that were not captured, challenges that were not answered, and unpaid sessions.

@@ -3,6 +3,7 @@ import Cluster
 package import Environment
 import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Hands due records and payments to their services, and wakes the services' chores.

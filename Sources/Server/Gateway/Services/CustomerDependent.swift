@@ -1,5 +1,5 @@
 package import Payments
-package import Primitives
+import Primitives
 package import StateStore
 
 /// A service with rows that have to follow their customer. Deletion, erasure and retention ask all

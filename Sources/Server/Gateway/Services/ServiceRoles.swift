@@ -2,6 +2,7 @@ package import Clearing
 package import Connectors
 package import Payments
 package import Primitives
+package import Records
 
 // The services that commands and payments call directly. The gateway knows only these roles.
 

@@ -2,6 +2,7 @@ package import Cluster
 package import Environment
 package import Payments
 package import Primitives
+package import Records
 
 /// A shard's work beside its payments, such as webhooks or retention. `Node` lists the services.
 ///

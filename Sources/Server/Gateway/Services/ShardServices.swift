@@ -2,6 +2,7 @@ import Cluster
 package import Environment
 package import Payments
 package import Primitives
+import Records
 
 /// The services of one gateway, in the order of the node's list, and the rounds of their chores.
 package actor ShardServices: LoopActor {

@@ -1,6 +1,7 @@
 public import Cluster
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // The smaller forms of a payment's rows, from version 13 of the cluster on.

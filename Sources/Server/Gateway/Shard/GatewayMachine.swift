@@ -2,6 +2,7 @@ public import Cluster
 import Links
 import Payments
 public import Primitives
+import Records
 import Risk
 public import StateStore
 

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 // The facts that a log entry stores about its request and its idempotency key.
 

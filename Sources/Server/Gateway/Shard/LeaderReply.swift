@@ -3,6 +3,7 @@ import Cluster
 import Links
 import Payments
 import Primitives
+import Records
 
 // Completes and judges the replies of a shard's leader.
 

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 /// One active merchant: decides whether an idempotency key is new, and dispatches the command.

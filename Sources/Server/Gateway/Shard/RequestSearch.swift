@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 // The payments that a request changed: its id is on the lines of its events, and nowhere else by

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// The node's gate, as the requests of one shard meet it. Loop only.

@@ -2,6 +2,7 @@ import Clearing
 public import Cluster
 public import Payments
 public import Primitives
+public import Records
 public import StateStore
 
 /// The objects that a merchant shard stores, one row each.

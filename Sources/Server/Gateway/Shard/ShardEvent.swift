@@ -1,6 +1,7 @@
 public import Links
 public import Payments
 public import Primitives
+public import Records
 package import StateStore
 
 /// One fact in an entry of a merchant shard's log. Large cases are boxed, as each loop copies it.

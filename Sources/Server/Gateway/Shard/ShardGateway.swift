@@ -5,6 +5,7 @@ package import Environment
 package import Links
 package import Payments
 package import Primitives
+package import Records
 import StateStore
 import Telemetry
 package import Topology

@@ -1,6 +1,7 @@
 package import Cluster
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Reads a shard's replica, on any node. The result is current after a read barrier of the host.

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 import Payments
 package import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -1,6 +1,7 @@
 import Clearing
 import Payments
 package import Primitives
+import Records
 package import StateStore
 
 /// The treatment of a row by a split: its kind's policy, applied to the row.

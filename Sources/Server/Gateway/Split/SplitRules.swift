@@ -2,6 +2,7 @@ import Cluster
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 struct ChangeTeam: RecordCommand {
     let command: TeamCommand

@@ -2,6 +2,7 @@ import Gateway
 package import Lake
 import Payments
 package import Primitives
+import Records
 
 /// Rows and erasures on their way from shards to the lake.
 package struct ChangeRows: Sendable {

@@ -2,6 +2,7 @@ import Gateway
 import Lake
 import Payments
 import Primitives
+import Records
 
 /// The lake's rows of an object in one state. No text of a merchant or a payer gets in.
 ///

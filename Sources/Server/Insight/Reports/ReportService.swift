@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 import Primitives
+import Records
 import StateStore
 
 // Writes a shard's reports, for one term.

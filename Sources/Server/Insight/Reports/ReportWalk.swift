@@ -3,6 +3,7 @@ import Gateway
 import Payments
 import Primitives
 import Queries
+import Records
 import StateStore
 
 /// Reads a report's balance transactions or invoices a page at a time, the oldest first. Rows are

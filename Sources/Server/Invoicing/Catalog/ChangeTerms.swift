@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// A command about coupons, promotion codes, tax rates, test clocks or the billing settings.
 struct ChangeTerms: RecordCommand {

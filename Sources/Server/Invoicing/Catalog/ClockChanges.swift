@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Decides the commands about test clocks. They only set a status, and the clock's timer does the
 /// work.

@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Decides the commands about coupons and promotion codes.
 struct CouponChanges {

@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Fixes the amounts that a form has shown, and redeems its coupon. The session of a link begins
 /// here, and so does a setup intent.

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 extension BillingDesk {
     /// Takes a code for first purchases from the customer's earlier session, unless its payment is

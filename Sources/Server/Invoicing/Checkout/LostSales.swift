@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // The original of a restored cluster may have taken orders after the archive's end.

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Finds the amounts that the page of a subscription shows, and that its form agrees to.
 struct Quoter {

@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// The changes of coupons and promotion codes in one entry.
 ///

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Creates the session of a single payment with a coupon. Its forms redeem that as those of a
 /// subscription do, and the entry that completes the session keeps the redemption.

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Creates the session or the link of a subscription, and an archived price for each of its lines
 /// that has an amount of its own.

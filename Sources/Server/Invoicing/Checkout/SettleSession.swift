@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Ends the part of a session that its form has left open: creates its subscription, takes the
 /// charge that a restore has adopted, or gives its redemption back. It may be repeated.

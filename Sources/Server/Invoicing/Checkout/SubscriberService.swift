@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 package import Primitives
+import Records
 
 /// Runs the sessions and links that sell subscriptions, and the discounts of single payments. Their
 /// cards are the gateway's, as those of every session.

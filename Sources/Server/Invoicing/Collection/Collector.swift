@@ -5,6 +5,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // An invoice stays due until its directive is done, so any leader repeats it.
 //

@@ -1,8 +1,8 @@
 import Billing
 import Cluster
 import Gateway
-import Payments
 import Primitives
+import Records
 
 extension BillingDesk {
     /// The facts that retry failed invoices, for an entry that gives their customer a new default.

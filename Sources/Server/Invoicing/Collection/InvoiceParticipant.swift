@@ -4,6 +4,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Keeps an invoice in step with its payment, in the payment's own entries, and keeps the payment
 /// in the hands of its invoice.

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Brings an invoice's next attempt forward when its link has got another credential. The scheduler

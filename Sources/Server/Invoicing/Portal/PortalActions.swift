@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// Runs a customer's actions in one portal session. Each is checked against `PortalAccess` in the
 /// customer's lane, and completes the session's flow in its own entry.

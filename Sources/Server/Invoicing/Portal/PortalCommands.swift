@@ -4,6 +4,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 
 // A merchant's commands about the portal's configurations and sessions.
 

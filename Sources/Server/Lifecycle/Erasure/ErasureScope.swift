@@ -2,6 +2,7 @@ import Cluster
 package import Gateway
 package import Payments
 package import Primitives
+package import Records
 package import StateStore
 
 /// The rows of some persons: objects of the customers, and objects of no customer with one of the

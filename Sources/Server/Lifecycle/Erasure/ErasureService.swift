@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 import Payments
 package import Primitives
+import Records
 import StateStore
 
 // Erases a person. Copies of personal data are in payments, events and stored answers, which no

@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 // Works on a shard's open redaction jobs and exports, one at a time, for one term.

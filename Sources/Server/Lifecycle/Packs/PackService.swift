@@ -57,7 +57,7 @@ package actor PackService: AnsweringService {
 }
 
 extension PackKind {
-    var shelfID: String { name }
+    package var shelfID: String { name }
 
     fileprivate func pieceID(_ number: Int, slot: Int) -> String { "\(name):\(slot):\(number)" }
 }

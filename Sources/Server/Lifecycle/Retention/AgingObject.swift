@@ -2,6 +2,7 @@ import Clearing
 package import Gateway
 package import Payments
 package import Primitives
+import Records
 package import StateStore
 
 /// The facts of a row by which retention judges it.

@@ -1,6 +1,7 @@
 import Gateway
-package import Payments
+import Payments
 package import Primitives
+package import Records
 import StateStore
 
 /// Decides about the objects of one pass, in the order of `AgingObject.kinds`. An object that stays

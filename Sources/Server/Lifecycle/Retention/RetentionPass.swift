@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // One walk through a shard's aging rows.

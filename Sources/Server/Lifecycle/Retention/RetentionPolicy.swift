@@ -1,8 +1,8 @@
 import Cluster
 package import Gateway
 import Law
-package import Payments
 package import Primitives
+package import Records
 
 /// The shortest and the longest period of a kind of data, each with its reason.
 package struct PeriodLimits: Sendable {

@@ -3,6 +3,7 @@ package import Environment
 package import Gateway
 import Payments
 package import Primitives
+import Records
 
 /// Keeps a shard's periods and legal holds, and starts a pass once a day. For one term.
 ///

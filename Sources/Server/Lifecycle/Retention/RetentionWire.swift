@@ -1,6 +1,6 @@
 package import Gateway
-package import Payments
 package import Primitives
+package import Records
 
 /// An operator's request to all shards. Each may be repeated.
 package enum RetentionAsk: Hashable, Sendable {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The facts of an `account`.
 struct ShownAccount: Sendable {

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 import WebWire
 
 /// The authenticated merchant, and its mode.

@@ -1,7 +1,7 @@
 import Environment
 import Firewall
-import Payments
 import Primitives
+import Records
 import Requests
 
 // Finds the caller of a request. The node's own file knows some keys; others name their

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The ids in a request that this gateway has not made. They are found by their place, so that

@@ -1,6 +1,7 @@
 import Environment
 package import Payments
 package import Primitives
+import Records
 package import Requests
 
 // Imported ids exist only at the edge of the API:

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 // During a move the shop talks only to this gateway. A request's subject is the id in its address,

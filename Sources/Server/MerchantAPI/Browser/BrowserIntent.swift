@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A payment or a setup intent whose client secret a browser has shown.

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Bounds the rows that strangers write with publishable keys, at this node and within an hour.

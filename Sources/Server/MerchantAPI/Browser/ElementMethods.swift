@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The methods that a payment element shows, in their order.
 struct ElementMethods {

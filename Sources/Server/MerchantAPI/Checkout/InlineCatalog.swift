@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Retrieves the prices and products that exist only within a line of a session or a link. Shops

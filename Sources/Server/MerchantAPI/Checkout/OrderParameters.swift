@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 // Reads `line_items`, and words the reasons for which an order is rejected.

@@ -1,5 +1,5 @@
 package import Payments
-import Primitives
+package import Records
 package import Requests
 
 /// `/pay/acct_…/cs_test_…` for a session, `/pay/acct_…/plink_…` for a link, and

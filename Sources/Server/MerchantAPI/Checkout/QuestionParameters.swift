@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+import Records
 
 // Reads the parameters that add fields to the page. An empty list clears its fields.
 

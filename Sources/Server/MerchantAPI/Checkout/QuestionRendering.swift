@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 extension JSONWriter {
     /// The members that sessions and links have for their questions.

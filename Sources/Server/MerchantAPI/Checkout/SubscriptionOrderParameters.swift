@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 // Reads the parameters with which a session or a link sells a subscription.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // The members of sessions and links that tell of their subscription.
 

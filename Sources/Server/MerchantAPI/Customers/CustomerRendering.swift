@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension Customer: APIObject {
     var resource: APIResource { .customers }

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A customer's cards as programs from before payment methods know them. A source is a payment

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 import Requests
 import Vault
 import WebWire

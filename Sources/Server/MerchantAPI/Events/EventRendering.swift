@@ -1,5 +1,6 @@
-public import Payments
+import Payments
 import Primitives
+public import Records
 
 /// Renders events as the public API does: for webhooks, and for those who ask.
 public enum EventRendering {

@@ -2,6 +2,7 @@ package import Environment
 package import Firewall
 package import Payments
 package import Primitives
+import Records
 import Requests
 import Rules
 package import Telemetry

@@ -1,5 +1,5 @@
-package import Payments
 package import Primitives
+package import Records
 package import Requests
 
 /// One route of the API. Each feature folder lists its own, and `Features.swift` joins them.

@@ -1,5 +1,5 @@
-package import Payments
 import Primitives
+package import Records
 import Requests
 
 /// A status and a body, before the headers that every answer has.

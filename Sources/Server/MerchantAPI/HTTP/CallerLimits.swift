@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Bounds callers at this node: by their keys, and by the addresses that they come from.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A command as it was read from a request: checked, and with its card not sealed yet.

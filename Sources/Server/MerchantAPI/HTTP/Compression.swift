@@ -1,4 +1,5 @@
 import Payments
+import Records
 import Requests
 
 // The API decides which answers may be compressed, and the ingress of a member or of an edge does

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 import Requests
 
 // Faults that a shop's developers order for a request of test mode, to see what their program does:

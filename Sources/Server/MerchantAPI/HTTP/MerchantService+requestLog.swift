@@ -1,6 +1,7 @@
 import Environment
-package import Payments
+import Payments
 import Primitives
+import Records
 import Requests
 
 extension MerchantService {

@@ -2,6 +2,7 @@ package import Environment
 import Firewall
 import Payments
 package import Primitives
+import Records
 public import Requests
 package import Telemetry
 

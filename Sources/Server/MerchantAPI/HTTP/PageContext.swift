@@ -1,7 +1,7 @@
 package import Environment
 package import Payments
 package import Primitives
-import Records
+package import Records
 package import Requests
 
 /// One request to a page, with the parts of the service that a page may use. Loop only.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The facts beside its parameters that reading a command needs.
 package struct ReadingContext: Sendable {

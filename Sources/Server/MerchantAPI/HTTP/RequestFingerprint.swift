@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The identity of a request under an idempotency key.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The settings in the headers of a request, beside its key.
 struct RequestHeaders: Sendable {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension JSONWriter {
     /// The members of a `payment_method`.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension JSONWriter {
     /// The members of a `token`: a payment method, as programs from before payment methods know it.

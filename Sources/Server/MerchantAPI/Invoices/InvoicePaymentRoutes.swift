@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// An invoice has at most one payment, so an `invoice_payment` is a view of its invoice. Programs

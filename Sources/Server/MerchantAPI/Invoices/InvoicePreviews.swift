@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Shows the invoice that would follow some changes. Nothing is stored.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// A stored invoice, or a preview of one.
 struct ShownInvoice {

@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 // The members of all versions are accepted in `expand`, and only those of the caller's are shown.
 extension ObjectSchema {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // The lines of invoices, and the items that become lines.
 

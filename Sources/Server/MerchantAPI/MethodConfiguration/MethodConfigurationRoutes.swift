@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A merchant has one configuration in each mode, whose id has the account's stem.

@@ -1,5 +1,5 @@
 package import Payments
-import Primitives
+package import Primitives
 import Requests
 
 /// Reads the parameters of mandates.

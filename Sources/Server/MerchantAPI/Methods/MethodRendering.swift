@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import WebWire
 
 // The members that regional methods add to payment methods, charges and intents.

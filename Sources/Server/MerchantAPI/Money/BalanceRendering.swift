@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension JSONWriter {
     /// The members of a `balance`. A merchant without any money has no dollars, as programs expect

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 enum BalanceRoutes {
@@ -28,7 +29,8 @@ enum BalanceRoutes {
         else {
             throw .noSuch("balance transaction", call.id, param: "id", status: 404)
         }
-        let whole = try await call.reader.bringReferences(of: found.payments, to: call.expansion)
+        let whole = try await call.reader.bringReferences(
+            of: [transaction].payments, to: call.expansion)
         return Answer(for: call.viewer) { $0.transaction(transaction, whole) }
     }
 

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 // The errors for refused commands about payouts, disputes and files.

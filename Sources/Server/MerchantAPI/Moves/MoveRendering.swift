@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension Move: APIObject {
     var resource: APIResource { .moves }

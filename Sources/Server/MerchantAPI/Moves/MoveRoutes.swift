@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A merchant has one move from Stripe in each mode. The shard's leader does its work, and these

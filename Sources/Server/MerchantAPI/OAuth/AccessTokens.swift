@@ -1,6 +1,7 @@
 package import Environment
 package import Payments
 import Primitives
+import Records
 import Requests
 import WebWire
 

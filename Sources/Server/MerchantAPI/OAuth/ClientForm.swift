@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The parameters of a client's request, and its credential, which is not verified yet.

@@ -1,6 +1,7 @@
 package import Environment
 import Payments
 import Primitives
+import Records
 import Requests
 import WebWire
 

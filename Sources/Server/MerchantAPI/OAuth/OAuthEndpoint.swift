@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 import Requests
 import WebWire
 

@@ -1,6 +1,7 @@
 package import Environment
 package import Payments
 import Primitives
+package import Records
 import Requests
 import Vault
 import WebWire

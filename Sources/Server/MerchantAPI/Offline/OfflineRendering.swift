@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension JSONWriter {
     mutating func offlineSettings(_ standing: OfflineStanding, isLive: Bool) {

@@ -1,5 +1,4 @@
 package import Payments
-import Primitives
 
 /// `/3ds/acct_…/pi_…_secret_…`, and the same with `seti_…`.
 package struct ChallengeAddress: Sendable {

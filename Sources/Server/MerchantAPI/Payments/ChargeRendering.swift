@@ -1,5 +1,7 @@
 import Payments
 import Primitives
+import Records
+import Requests
 
 /// The charge's fields that follow from the state of an attempt.
 private struct ChargeFacts {

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+import Records
 
 /// Reads commands about payment intents.
 enum PaymentParameters {

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 
 /// The address of a page of billing.
 package enum BillingAddress: Sendable {

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 
 /// `/pay/invoices/test/acct_…/in_…/SECRET`. Any node finds the shard by the account.
 package struct InvoiceAddress: Sendable {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension PortalConfiguration: APIObject {
     var resource: APIResource { .customerPortal }

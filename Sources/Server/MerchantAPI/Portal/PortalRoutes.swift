@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 enum PortalRoutes {

@@ -1,6 +1,6 @@
 import Payments
 import Primitives
-import Requests
+import Records
 
 extension PrivacyJob.Purpose {
     var resource: RecordResource {

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Redaction jobs as in Stripe's preview, and exports in the same manner.

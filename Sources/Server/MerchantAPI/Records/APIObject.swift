@@ -1,4 +1,4 @@
-import Payments
+import Records
 
 /// A stored record as merchants see it: in answers, lists, expansions and events.
 ///

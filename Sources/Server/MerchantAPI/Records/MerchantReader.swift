@@ -1,7 +1,8 @@
 import Environment
 package import Payments
 package import Primitives
-import Requests
+import Records
+package import Requests
 import Synchronization
 
 /// Reads one caller's objects from their shard, until the deadline of its request. Loop only.

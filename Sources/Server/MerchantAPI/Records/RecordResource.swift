@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The names of a kind of record in the API. They are all that retrieving and listing need.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 // Objects keep the ids of others, and a payment a part of its payment method. An answer that shows

@@ -1,6 +1,7 @@
 import Environment
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A report's result on its way to a caller: each part is fetched once the one before is written.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension ReportRun: APIObject {
     var resource: APIResource { .reportRuns }

@@ -78,7 +78,7 @@ package enum DecoyPath {
     ]
 
     /// Whether honest callers ask for a path.
-    package static func isInUse(_ path: String) -> Bool {
+    package static func isInUse(_ path: String, among pages: [PageRoute]) -> Bool {
         guard path != "/", !reserved.contains(where: path.hasPrefix),
             let segments = try? RequestPath.segments(path)
         else { return true }
@@ -86,7 +86,8 @@ package enum DecoyPath {
             let request = APIRequest(
                 method: method, path: path, headers: [],
                 receivedAt: MonotonicInstant(nanoseconds: 0))
-            return Page(request) != nil || RouteMatch(method: method, segments: segments) != nil
+            return Page(request, among: pages) != nil
+                || RouteMatch(method: method, segments: segments) != nil
                 || (try? RouteMatch(request, among: BrowserRoutes.all)) != nil
         }
     }

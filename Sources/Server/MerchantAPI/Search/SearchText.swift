@@ -1,4 +1,4 @@
-import Payments
+import Records
 import Requests
 
 // The language of searches, as the public API documents it (docs.stripe.com/search):

@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+import Records
 
 extension JSONWriter {
     /// The members of a `setup_intent`.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // Parameters that subscriptions, invoices, previews and Checkout share. `name` is the name of a
 // parameter in bracket form, or gives that of a member.

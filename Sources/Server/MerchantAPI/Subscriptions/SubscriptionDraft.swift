@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A command that needs a look at the stored objects before it goes out, or whose answer is a part

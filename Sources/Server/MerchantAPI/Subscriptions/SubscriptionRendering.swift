@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension Reference {
     static func subscription(_ id: SubscriptionID) -> Self {

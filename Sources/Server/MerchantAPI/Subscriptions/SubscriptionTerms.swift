@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 // The terms of a subscription, as its own routes, previews and Checkout read them. `name` is the
 // name of a parameter in bracket form, or gives that of a member.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Reads the commands about coupons and promotion codes. Bounds are those of the public API.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension Coupon: APIObject {
     var resource: APIResource { .coupons }

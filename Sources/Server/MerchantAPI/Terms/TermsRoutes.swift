@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// Coupons, promotion codes, tax rates, test clocks and the billing settings.

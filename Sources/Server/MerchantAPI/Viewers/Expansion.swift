@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// Which references of an answer are to be shown as whole objects.
 struct Expansion: Sendable {

@@ -1,4 +1,4 @@
-import Payments
+import Records
 
 /// Writes one JSON text (RFC 8259) for a viewer, member by member in the order of the calls, two
 /// blanks to a level. The same calls give the same bytes everywhere.

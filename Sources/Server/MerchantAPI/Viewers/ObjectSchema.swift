@@ -1,4 +1,4 @@
-import Payments
+import Records
 
 /// A kind of object of the API: the permission that reads it, the members that a browser sees, and
 /// those that `expand` may name. The paths are those of Stripe's API.

@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 extension Viewer {
     /// The changes of a subscription that set no amount and begin no period.

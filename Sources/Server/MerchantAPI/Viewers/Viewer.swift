@@ -1,5 +1,5 @@
-package import Payments
 import Primitives
+package import Records
 
 /// The reader of an answer, an error, an event or a download, and the one place that decides what
 /// it sees. Every `JSONWriter` has one.

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A merchant's own endpoint gets its events whole, with client secrets and cards. A caller may

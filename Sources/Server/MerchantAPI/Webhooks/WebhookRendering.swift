@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 extension WebhookEndpoint: APIObject {
     var resource: APIResource { .webhookEndpoints }

@@ -1,4 +1,5 @@
 import Payments
+import Records
 
 enum WebhookRoutes {
     static let resource = RecordResource(

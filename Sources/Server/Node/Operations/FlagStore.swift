@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 package import Payments
 import Primitives
+package import Records
 
 /// Changes the rules of feature flags.
 package actor FlagStore: NodePart {

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 package import Payments
 import Primitives
+package import Records
 import Topology
 
 /// The outcome of a command about an account.

@@ -6,6 +6,7 @@ package import Lifecycle
 package import Links
 package import Payments
 import Primitives
+package import Records
 package import Treasury
 
 /// Reasons why an operator's request about settlement or payouts was not done.

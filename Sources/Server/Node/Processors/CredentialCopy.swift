@@ -5,6 +5,7 @@ import Gateway
 import Links
 package import Payments
 package import Primitives
+import Records
 
 // A node's copy of the `CredentialBook`, in memory. It is read from the node's replica of the
 // operators' shard, or taken from a peer with a newer one. Neither needs a leader, so payments and

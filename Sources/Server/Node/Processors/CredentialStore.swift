@@ -5,6 +5,7 @@ package import Gateway
 import Links
 package import Payments
 package import Primitives
+package import Records
 
 /// The reason why a change of a link's credential was not made.
 package enum CredentialFailure: Error, Sendable {

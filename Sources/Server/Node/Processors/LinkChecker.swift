@@ -5,6 +5,7 @@ import Links
 import MerchantAPI
 package import Payments
 import Primitives
+import Records
 import Treasury
 
 /// The last check of a link at this node.

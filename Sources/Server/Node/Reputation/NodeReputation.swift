@@ -2,6 +2,7 @@ import Cluster
 import Environment
 package import Firewall
 package import MerchantAPI
+import PayerPages
 import Payments
 import Primitives
 import Telemetry
@@ -110,7 +111,7 @@ package struct NodeReputation: Sendable {
                 "a decoy path begins with / and has at most \(textByteCountMax) letters, digits "
                     + "and characters of /._-~")
         }
-        guard !DecoyPath.isInUse(path) else {
+        guard !DecoyPath.isInUse(path, among: PayerRoutes.all()) else {
             throw DecoyMistake("honest callers ask for \(path); choose an unused path")
         }
     }

@@ -6,6 +6,7 @@ import Journal
 import Keyring
 import Lifecycle
 import Primitives
+import Recovery
 
 // Brings a node's data under the sealing key. It keeps nothing on disk: after a restart it counts
 // again.

@@ -2,6 +2,7 @@ import Environment
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 // The page of the test issuers, where a cardholder approves or refuses a payment (3-D Secure).

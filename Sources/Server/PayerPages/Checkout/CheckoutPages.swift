@@ -2,6 +2,7 @@ import Environment
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 import Risk
 import Synchronization

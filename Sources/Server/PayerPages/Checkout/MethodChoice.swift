@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The methods that the page offers to one visitor, and the one whose form it shows.

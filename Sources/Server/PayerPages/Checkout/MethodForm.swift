@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The parts of the page's form that depend on the method. No field ever shows a number again.

@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The step that the payment page shows of a session or a link.

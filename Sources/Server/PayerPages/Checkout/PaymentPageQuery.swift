@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import WebWire
 
 /// The query of the page's address. Anyone can write it, so that it chooses among the page's own

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// The pictures of an order, which browsers load from the merchant's servers.
 struct ProductPictures {

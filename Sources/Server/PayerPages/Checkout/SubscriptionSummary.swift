@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// The parts of the page that tell what a subscription costs today, and what recurs.
 struct SubscriptionSummary {

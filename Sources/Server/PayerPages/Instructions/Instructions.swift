@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// The HTML that tells a payer how to finish: a code to scan, or a prompt to answer.
 /// `Sources/Web/checkout/waiting.ts` counts down, copies, and watches for the result.

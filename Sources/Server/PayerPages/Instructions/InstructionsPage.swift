@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// `hosted_instructions_url` of a regional payment, and the images of its code.
 struct InstructionsPage {

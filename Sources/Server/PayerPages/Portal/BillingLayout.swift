@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import WebAssets
 
 /// The HTML that an invoice's page and the portal share. All text of merchants and customers is

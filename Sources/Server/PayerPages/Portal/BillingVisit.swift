@@ -2,6 +2,7 @@ import Environment
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The query of a billing page's address. Anyone can write it, so it chooses among the page's own

@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// The HTML of an invoice as a document, and of a preview's lines. An erasure has emptied the
 /// recipient and all free texts of the record.

@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 // The page of an invoice, on which its payer reads, prints and pays it.

@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The two pages on which a customer changes a price or a quantity. The second shows the preview,

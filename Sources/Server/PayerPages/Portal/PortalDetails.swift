@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The page on which a customer changes the details that later invoices show.

@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// The first page of the portal: subscriptions, the card, billing details and invoices.

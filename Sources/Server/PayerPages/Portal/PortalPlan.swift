@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 import Requests
 
 /// A subscription in the portal: its entry on the first page, and the pages that cancel and resume

@@ -1,5 +1,5 @@
 import MerchantAPI
-import Payments
+import Records
 
 extension ReturnAddress {
     private static let cookieName = "sunny_page="

@@ -1,4 +1,5 @@
 import Payments
+import Records
 import WebWire
 
 /// Writes amounts as people of one locale do, by the patterns of the Unicode CLDR.

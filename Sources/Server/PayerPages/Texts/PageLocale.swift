@@ -1,6 +1,7 @@
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// The language of a page, and the way in which it writes amounts.
 struct PageLocale: Sendable {

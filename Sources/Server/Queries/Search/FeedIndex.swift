@@ -1,6 +1,7 @@
 import Gateway
 package import Payments
 import Primitives
+package import Records
 
 /// Selects the pages of a feed that a list of events has to read. Full pages never change, so each
 /// scan adds summaries of those that it has read. A value without I/O.

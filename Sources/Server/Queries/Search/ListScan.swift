@@ -3,6 +3,7 @@ import Environment
 package import Gateway
 import Payments
 package import Primitives
+import Records
 import StateStore
 
 /// Scans a list for a request's matches, however old they are. Indexes let it skip most objects.

@@ -2,6 +2,7 @@ package import Cluster
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 package import StateStore
 
 /// A list of a merchant in one mode that is searched or filtered. Charges are found by their

@@ -3,6 +3,7 @@ import Environment
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 import StateStore
 
 /// Keeps an index for each list of a shard that is searched or filtered, in the memory of its

@@ -1,6 +1,7 @@
 package import Gateway
 package import Payments
 import Primitives
+package import Records
 
 /// A field and its value in lower case, as a hash of 24 bits. An object that equals a condition
 /// has the condition's term.

@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // A `text` condition looks at a payment, its customer and its session. Each has its own index, so

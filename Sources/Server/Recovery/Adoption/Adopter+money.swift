@@ -6,6 +6,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // Adopts the money that has moved since the restored moment.

@@ -4,6 +4,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Finds the `HeldOrder`s of a closed shard. Loop only.

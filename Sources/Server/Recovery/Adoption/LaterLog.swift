@@ -3,6 +3,7 @@ import Clearing
 package import Gateway
 import Payments
 package import Primitives
+import Records
 
 /// A part of an archived log that follows a restored moment.
 package struct LaterLog: Hashable, Sendable {

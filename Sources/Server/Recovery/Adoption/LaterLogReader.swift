@@ -4,6 +4,7 @@ import Cluster
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 import Topology
 

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// The payments that began in one entry with a carried record, such as a device's sale, in a part
 /// of the later log that is not replayed. The record names their ids, so adoption keeps those.

@@ -3,6 +3,7 @@ package import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 package import Topology
 

@@ -6,6 +6,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 
 /// Prepares a restored shard for the period about which its archive is silent. Loop only.
 struct WindowOpening {

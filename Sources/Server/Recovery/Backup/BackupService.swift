@@ -3,9 +3,10 @@ import Clearing
 import Cluster
 package import Environment
 package import Gateway
-package import Lifecycle
+import Lifecycle
 import Payments
 package import Primitives
+import Records
 import Topology
 
 /// Answers asks about backups and restores, and tells the archiver about urgent entries.

@@ -2,9 +2,11 @@ import Archive
 import Cluster
 package import Environment
 package import Gateway
+import Lifecycle
 import Packs
 import Payments
 package import Primitives
+import Records
 import Risk
 package import StateStore
 package import Topology

@@ -1,5 +1,4 @@
 package import Cluster
-package import Keyring
 package import Primitives
 import Topology
 package import Vault

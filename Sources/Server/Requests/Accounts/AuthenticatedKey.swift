@@ -1,5 +1,5 @@
-public import Payments
 public import Primitives
+public import Records
 
 /// The mode, rights and limits of a key, from its account.
 public struct AuthenticatedKey: Hashable, Sendable {

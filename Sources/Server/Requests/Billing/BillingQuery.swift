@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// A question about billing. One record by its stem is `MerchantQuery.record`.
 public enum BillingQuery: Sendable {

@@ -1,5 +1,5 @@
-package import Payments
 import Primitives
+package import Records
 import Vault
 
 extension PortalSession {

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// A command about products and prices. From version 10 of the cluster on.
 public enum CatalogCommand: Hashable, Sendable {

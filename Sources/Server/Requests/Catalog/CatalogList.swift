@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// From version 10 of the cluster on.
 public typealias CatalogPage = ListPage<CatalogList>

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 import Vault
 
 /// A command about a session or a link. From version 7 of the cluster on, as the queries.

@@ -1,5 +1,6 @@
 import Payments
 public import Primitives
+import Records
 
 // Commands and queries of the payment page, as parts of an ask and of its answer.
 

@@ -1,6 +1,7 @@
 package import Environment
 package import Payments
 package import Primitives
+package import Records
 
 /// A request in a merchant's log. Its parameters and its answer are not kept.
 package struct LoggedRequest: Hashable, Sendable {

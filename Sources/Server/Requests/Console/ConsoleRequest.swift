@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 public import Risk
 
 /// A question of the console to a shard. From version 7 of the cluster on.

@@ -1,5 +1,6 @@
 public import Payments
 import Primitives
+public import Records
 
 /// A command about a device. Its reply is the device, or the record of a sale's number.
 public enum DeviceCommand: Sendable {

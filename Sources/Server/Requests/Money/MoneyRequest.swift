@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// A command about a payout or a file. From version 5 of the cluster on, as the queries.
 public enum MoneyCommand: Hashable, Sendable {

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 /// A native id that may stand for an imported one. Only an alias makes that certain: a random
 /// stem ends in the mark once in 238,328 times.

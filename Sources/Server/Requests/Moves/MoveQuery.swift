@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 import Vault
 
 /// A question about imported ids, or a call for the service that talks to Stripe. The move itself

@@ -1,5 +1,5 @@
-import Payments
 import Primitives
+import Records
 
 /// Puts imported ids in the place of native ones, in the finished JSON of an answer or an event.
 /// It goes by the names of members, so that users' texts stay as they were written.

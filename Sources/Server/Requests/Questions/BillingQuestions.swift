@@ -1,4 +1,5 @@
 package import Payments
+package import Records
 
 extension ShardQuery {
     package static func billing(_ page: BillingPage) -> Self

@@ -1,5 +1,5 @@
-package import Payments
 package import Primitives
+package import Records
 
 extension ShardQuery<CheckoutRecord?> {
     package static func checkout(_ subject: CheckoutSubject) -> Self {

@@ -1,5 +1,5 @@
 package import Payments
-package import Primitives
+package import Records
 package import Risk
 
 // `ConsoleQuery` describes each of these questions, with the version that it needs.
@@ -74,7 +74,7 @@ extension ShardQuery {
 }
 
 extension ShardQuery<[RingGraph]> {
-    package static var rings: Self {
+    package static var rings: ShardQuery<[RingGraph]> {
         Self(.console(.rings)) { reply, _ in
             if case .report(.rings(let rings)) = reply { rings } else { nil }
         }
@@ -82,7 +82,7 @@ extension ShardQuery<[RingGraph]> {
 }
 
 extension ShardQuery<[HeldFunds]> {
-    package static var heldFunds: Self {
+    package static var heldFunds: ShardQuery<[HeldFunds]> {
         Self(.console(.heldFunds)) { reply, _ in
             if case .report(.heldFunds(let held)) = reply { held } else { nil }
         }

@@ -1,16 +1,21 @@
 package import Payments
 package import Primitives
+package import Records
 
 extension ShardQuery<Balance> {
-    package static var balance: Self { ShardQuery<Balance?>.stored(.money(.balance)).required() }
+    package static var balance: ShardQuery<Balance> {
+        ShardQuery<Balance?>.stored(.money(.balance)).required()
+    }
 }
 
 extension ShardQuery<PayoutPlan> {
-    package static var plan: Self { ShardQuery<PayoutPlan?>.stored(.money(.plan)).required() }
+    package static var plan: ShardQuery<PayoutPlan> {
+        ShardQuery<PayoutPlan?>.stored(.money(.plan)).required()
+    }
 }
 
 extension ShardQuery<Bool> {
-    package static var arePayoutsHeld: Self {
+    package static var arePayoutsHeld: ShardQuery<Bool> {
         ShardQuery<PayoutPlan?>.stored(.money(.planUnlessHeld)).map { $0 == nil }
     }
 }
@@ -22,7 +27,7 @@ extension ShardQuery<EvidenceFile?> {
 
 extension ShardQuery<(now: Timestamp, removedThrough: Timestamp?)> {
     /// The time by the mode's clock, and that up to which retention has removed transactions.
-    package static var time: Self {
+    package static var time: ShardQuery<(now: Timestamp, removedThrough: Timestamp?)> {
         Self(.money(.time)) { reply, _ in
             guard case .report(.time(let now, let removed)) = reply else { return nil }
             return (now, removed)

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 /// The shard's knowledge of some foreign ids.
 package struct IDResolution: Sendable {

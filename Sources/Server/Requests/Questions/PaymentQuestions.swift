@@ -1,5 +1,5 @@
 package import Payments
-package import Primitives
+package import Records
 
 extension ShardQuery {
     package static func payment(_ id: PaymentID) -> Self where Reply == Payment? {
@@ -46,20 +46,20 @@ extension ShardQuery {
 
 extension ShardQuery<Bool> {
     /// Whether none of the merchant's links takes card numbers.
-    package static var needsProcessorPage: Self {
+    package static var needsProcessorPage: ShardQuery<Bool> {
         Self(.offer) { reply, _ in if case .offer(let needsPage) = reply { needsPage } else { nil }
         }
     }
 }
 
 extension ShardQuery<MethodOffer> {
-    package static var methods: Self {
+    package static var methods: ShardQuery<MethodOffer> {
         Self(.methods) { reply, _ in if case .methods(let offer) = reply { offer } else { nil } }
     }
 }
 
 extension ShardQuery<OfflineStanding> {
-    package static var offline: Self {
+    package static var offline: ShardQuery<OfflineStanding> {
         Self(.offline) { reply, _ in if case .offline(let found) = reply { found } else { nil } }
     }
 }

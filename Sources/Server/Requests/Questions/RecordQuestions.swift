@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 extension ShardQuery<MerchantRecord?> {
     /// For kinds with a tag `query`. A deleted record is found too.

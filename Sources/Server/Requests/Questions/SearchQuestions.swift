@@ -1,5 +1,5 @@
 package import Payments
-import Primitives
+package import Records
 
 extension ShardQuery {
     package static func payments(matching page: SearchPage) -> Self

@@ -1,5 +1,6 @@
-package import Payments
+import Payments
 package import Primitives
+import Records
 
 /// A question to a merchant's shard, with the type of its answer.
 ///

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 package import Rules
 
 /// A value list with its items.

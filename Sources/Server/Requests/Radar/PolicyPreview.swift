@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 import Rules
 
 /// Past payments by the action that screening took, and by the one that another policy would take.

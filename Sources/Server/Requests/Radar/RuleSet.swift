@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 package import Risk
 import Rules
 

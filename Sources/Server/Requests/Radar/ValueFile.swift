@@ -1,5 +1,6 @@
-package import Payments
+import Payments
 package import Primitives
+package import Records
 
 /// The values for a list in a text file: one a line, or a column of CSV.
 package struct ValueFile: Sendable {

@@ -1,4 +1,4 @@
-package import Payments
+import Records
 
 /// Checks new values of lists. It is stricter than `key(of:)`, which also has to find the items
 /// that earlier releases took.

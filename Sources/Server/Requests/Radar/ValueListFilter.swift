@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 public typealias ValueListPage = ListPage<ValueListFilter>
 

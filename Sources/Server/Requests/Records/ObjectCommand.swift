@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// A command about a merchant's object other than a payment. All but edits read or change several
 /// rows, and are decided in their feature's folder of the gateway or by a `CommandService`.

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+import Records
 
 public typealias ObjectPage = ListPage<RecordList>
 

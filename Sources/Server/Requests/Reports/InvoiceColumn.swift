@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// A column of the report of invoices.
 package struct InvoiceColumn: Sendable {

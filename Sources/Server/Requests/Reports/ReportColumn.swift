@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+package import Records
 
 /// A row of an itemized report, and a term of a summary's sums.
 package struct ReportItem: Sendable {

@@ -1,5 +1,6 @@
 package import Payments
 package import Primitives
+package import Records
 
 /// Turns balance transactions into a report's CSV. It keeps only sums, and the bytes that were not
 /// taken yet.

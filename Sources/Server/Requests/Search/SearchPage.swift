@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Records
 
 /// A page of a search, newest first.
 public struct SearchPage: Hashable, Sendable {

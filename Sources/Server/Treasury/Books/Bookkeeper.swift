@@ -6,6 +6,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // A shard's side of the accounts at processors.

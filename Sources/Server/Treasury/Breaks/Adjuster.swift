@@ -4,6 +4,7 @@ import Connectors
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// Enters a booking in the shard of its adjustment: one entry has the adjustment, and the events of

@@ -5,6 +5,7 @@ import Gateway
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // Names the charges that a restore has let happen twice, and refunds them at an operator's word.

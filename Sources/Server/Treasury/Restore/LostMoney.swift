@@ -7,6 +7,7 @@ import ISO20022
 import Links
 import Payments
 import Primitives
+import Records
 import StateStore
 import Topology
 

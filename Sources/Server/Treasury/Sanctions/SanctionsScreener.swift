@@ -3,6 +3,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Records
 import StateStore
 
 // Screens a shard's merchants and the holders of their payout accounts, for one term.

@@ -1,6 +1,7 @@
 import Gateway
 package import Payments
 package import Primitives
+package import Records
 
 /// An operator's request to a shard's leader. From version 16 of the cluster on.
 package enum SanctionsAsk: Hashable, Sendable {

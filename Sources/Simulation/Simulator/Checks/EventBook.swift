@@ -1,5 +1,6 @@
 package import Payments
 import Primitives
+import Records
 
 /// What a merchant's server was sent: whether anything is missing, doubled or untrue.
 package final class EventBook {

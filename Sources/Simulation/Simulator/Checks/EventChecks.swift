@@ -2,6 +2,7 @@ import Chaos
 import Clearing
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// Compares each merchant's events of test mode with its payments. With `load.webhooks`, the shop's

@@ -7,6 +7,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 import Treasury
 
 /// Holds a cluster at rest against the journals of its counterparts, to the cent:

@@ -4,6 +4,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 import WebWire
 
 /// The batches of a processor's accounts that the gateway reads.

@@ -4,6 +4,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 import StateStore
 
 /// A shard's money beside its payments.

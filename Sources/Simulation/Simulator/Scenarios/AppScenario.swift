@@ -4,6 +4,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 
 /// An app makes endpoints and devices while its merchant disconnects it, and the shard's leader
 /// crashes. Nothing of the app may go on, also after a new consent, and all of the merchant must.

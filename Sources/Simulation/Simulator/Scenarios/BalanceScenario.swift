@@ -3,6 +3,7 @@ import Linearizability
 import MerchantAPI
 import Payments
 import Primitives
+import Records
 
 /// One seeded run in which all clients refund all of their payments, at the same moments, for a
 /// merchant whose balance has a limit below zero.

@@ -4,6 +4,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 import Synchronization
 
 /// Sends commands to a shard's leader past the checks of every door, as an import would.

@@ -6,8 +6,9 @@ import Gateway
 import Lifecycle
 import Links
 import Node
-package import Payments
+import Payments
 import Primitives
+package import Records
 import Routing
 import StateStore
 import Synchronization

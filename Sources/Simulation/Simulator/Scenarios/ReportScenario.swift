@@ -4,6 +4,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 import Telemetry
 
 /// Runs one report again and again: undisturbed, with its leader killed after each of its entries

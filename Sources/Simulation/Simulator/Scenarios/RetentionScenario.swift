@@ -5,6 +5,7 @@ import Lifecycle
 import Node
 import Payments
 import Primitives
+import Records
 import StateStore
 import Telemetry
 import Topology

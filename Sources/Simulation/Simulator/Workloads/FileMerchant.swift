@@ -1,6 +1,6 @@
 import Chaos
 import Node
-import Payments
+import Records
 import Vault
 
 /// A merchant that only the nodes' files name.

@@ -6,6 +6,7 @@ import Environment
 import Glibc
 import Payments
 import Primitives
+import Records
 import Simulator
 
 /// Plays a scenario with real processes on this machine, and checks their books.

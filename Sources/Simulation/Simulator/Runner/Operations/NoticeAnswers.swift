@@ -1,5 +1,4 @@
 import Chaos
-import Environment
 import Gateway
 import Node
 import Payments

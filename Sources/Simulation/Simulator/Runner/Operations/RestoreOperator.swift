@@ -7,6 +7,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 import Treasury
 
 /// Ends the breaks that a restore leaves, with the commands of the manual. It asks a counterpart

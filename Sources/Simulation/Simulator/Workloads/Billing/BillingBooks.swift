@@ -3,6 +3,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 import StateStore
 import Topology
 

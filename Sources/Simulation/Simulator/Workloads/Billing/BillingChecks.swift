@@ -3,6 +3,7 @@ import Clearing
 import Payments
 import Primitives
 import Processors
+import Records
 
 /// Holds every period of a workload's subscriptions against the journals of the counterparts.
 struct BillingChecks {

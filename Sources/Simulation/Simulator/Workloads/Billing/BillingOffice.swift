@@ -5,6 +5,7 @@ import Links
 import Node
 import Payments
 import Primitives
+import Records
 import Treasury
 
 /// The routine of every workload with subscriptions: it waits for renewals, releases the invoices

@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// A shop that sells subscriptions, each at a price of its own, and changes and cancels them.
 final class BillingShop {

@@ -2,6 +2,7 @@ import Chaos
 import Node
 import Payments
 import Primitives
+import Records
 import Vault
 
 /// A merchant with a daily subscription, which is closed for three days and a crash. Its payer got

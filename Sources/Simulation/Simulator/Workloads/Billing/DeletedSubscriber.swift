@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Records
 
 /// A daily subscriber who is deleted while many periods behind. A split and a restore meet the
 /// late drafts of those periods, if the cluster commits slowly enough.

@@ -4,6 +4,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Records
 
 /// Follows the commits of all leaders, and so knows the invoices of the charges that a restore
 /// loses at any moment.

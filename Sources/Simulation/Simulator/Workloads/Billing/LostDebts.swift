@@ -1,5 +1,4 @@
 import Payments
-import Primitives
 import Records
 
 /// Of three subscribers, one owes a balance and one a pending item. The original collects both with

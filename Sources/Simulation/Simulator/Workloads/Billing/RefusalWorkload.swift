@@ -8,6 +8,7 @@ import Node
 import Payments
 import Primitives
 import ProcessorHost
+import Records
 import Topology
 
 /// Two months of `RefusedPayers`. When aimed, each ten days have a fault, and the stops and the

@@ -6,6 +6,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 
 /// Subscribers whose cards are stopped or whose debit comes back, each with another way to recover.
 final class RefusedPayers {

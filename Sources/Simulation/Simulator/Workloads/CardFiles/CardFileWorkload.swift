@@ -6,6 +6,8 @@ import Lifecycle
 import Node
 import Payments
 import Primitives
+import Records
+import Recovery
 import Topology
 import Vault
 

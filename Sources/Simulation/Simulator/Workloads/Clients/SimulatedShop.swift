@@ -4,6 +4,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 import Vault
 
 // A merchant's back office beside the clients: it makes its server for events known, keeps

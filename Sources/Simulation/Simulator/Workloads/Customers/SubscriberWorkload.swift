@@ -1,5 +1,6 @@
 import Chaos
 import Payments
+import Records
 
 /// The daily subscriptions of `load.subscriptions`, which renew whenever a day passes.
 final class SubscriberWorkload: Workload {

@@ -1,6 +1,7 @@
 import Chaos
 import Payments
 import Primitives
+import Records
 import Topology
 
 /// The customers of all merchants of a cluster that changes its shape, and servers for events.

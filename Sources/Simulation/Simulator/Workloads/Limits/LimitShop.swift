@@ -2,6 +2,7 @@ import Chaos
 import Gateway
 import Payments
 import Primitives
+import Records
 
 /// The requests that reach one limit, and the check of their outcome.
 final class LimitShop {

@@ -8,6 +8,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 import Treasury
 
 /// A shop whose payers send money by regional methods.

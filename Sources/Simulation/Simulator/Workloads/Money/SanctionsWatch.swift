@@ -3,6 +3,7 @@ import Node
 import Packs
 import Payments
 import Primitives
+import Records
 import Sanctions
 import Treasury
 import Vault

@@ -2,6 +2,7 @@ import Chaos
 import Payments
 import Primitives
 import Processors
+import Records
 import WebWire
 
 /// The promises of a move, held to the invoices and balances of both sides.

@@ -6,6 +6,8 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Records
+import Recovery
 import Topology
 import Treasury
 import WebWire

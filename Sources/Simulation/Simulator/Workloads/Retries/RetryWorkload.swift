@@ -7,6 +7,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Recovery
 import Treasury
 
 /// Two shops and a till that repeat their requests, above all those that a restore has lost.

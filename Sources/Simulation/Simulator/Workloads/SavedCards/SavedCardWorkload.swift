@@ -7,6 +7,7 @@ import Payments
 import Primitives
 import ProcessorHost
 import Processors
+import Recovery
 import Treasury
 
 /// One or two live shops that take no card numbers, whose cards stay at Stripe and Adyen.

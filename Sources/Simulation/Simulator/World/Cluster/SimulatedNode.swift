@@ -8,6 +8,7 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Records
 import Recovery
 import Routing
 import StateStore

@@ -14,6 +14,7 @@ import PixConnector
 import Primitives
 import ProcessorHost
 import Processors
+import Records
 import StripeConnector
 import WebWire
 
