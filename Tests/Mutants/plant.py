@@ -466,7 +466,7 @@ def package_files(root: Path, bugs: list[Bug]) -> tuple[dict[str, str], list[str
             errors.append(f"Sources/{room}:1: no source")
         for path in paths:
             # C files embed documents.
-            if path.suffix not in (".swift", ".c", ".h", ".modulemap", ".yaml", ".txt"):
+            if path.suffix not in (".swift", ".c", ".h", ".modulemap", ".yaml", ".json", ".txt"):
                 continue
             # No world needs the pages' scripts.
             if path.parent.name == "built":

@@ -3,15 +3,23 @@
 import re
 import subprocess
 import sys
+from pathlib import Path
 
 import plant
 from support.paths import ROOT
 
 
-def test_every_planted_bug_fits_the_sources() -> None:
-    script = ROOT / "Tests/Mutants/plant.py"
-    done = subprocess.run([sys.executable, script], capture_output=True, text=True, check=False)
+def test_every_planted_bug_fits_the_sources(tmp_path: Path) -> None:
+    command = [sys.executable, ROOT / "Tests/Mutants/plant.py", "--out", tmp_path / "copy"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+    # The copy compiles without the files that `make` generates, but needs all others.
+    embedded = [
+        source.parent / name
+        for source in tmp_path.rglob("*.c")
+        for name in re.findall(r'#embed "(?!built/)(.+)"', source.read_text())
+    ]
+    assert embedded and [it for it in embedded if not it.exists()] == []
 
 
 def test_the_runners_have_every_type_that_their_explorers_take_from_the_tests() -> None:
