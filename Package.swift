@@ -648,7 +648,8 @@ let package = Package(
         tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Resilience", ["Primitives"], optimized: true),
         tests(
-            of: "Billing", ["Connectors", "Moving", "Payments", "Primitives", "Records", "WebWire"]),
+            of: "Billing",
+            ["Connectors", "Moving", "Payments", "Primitives", "Records", "WebWire"]),
         tests(of: "Moving", ["Payments", "Primitives", "Records", "WebWire"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),

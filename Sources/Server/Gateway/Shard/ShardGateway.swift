@@ -563,8 +563,7 @@ package actor ShardGateway: LoopActor {
         return true
     }
 
-    /// Reverses a late approval, and returns once that is committed. False when the term has ended
-    /// before.
+    /// Reverses a late approval, and returns once that is committed. False if the term ends first.
     private func take(_ approval: LateApproval) async -> Bool {
         guard !isClosed else { return false }
         let subject: LinkSubject
