@@ -90,10 +90,19 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
         last = f"printf '{typed}' | script -qec '{last}' /dev/null" if answers else last
         return network.run("\n".join(["[ ! -e copy/env ] || . copy/env", *first, last]), after)
 
-    taken = "ssh eu-3 mkdir -p /var/lib/sunny/journal; ! sunny restore --same-nodes --latest 2>&1"
-    assert "/var/lib/sunny is not empty" in network.run(taken, after)
-    network.run("ssh eu-1 test ! -e /etc/sunny; ssh eu-3 rm -r /var/lib/sunny; rm -r copy", after)
-    assert "The cluster is open" in follow("1. Restore", "same", "latest", "off")
+    def stopped_by(folder: str) -> str:
+        """The output of a restore while this folder is in the second node's way."""
+        attempt = "! sunny restore --same-nodes --latest 2>&1"
+        return network.run(
+            f"ssh eu-2 mkdir -p {folder}/x; {attempt}; ssh eu-2 rm -r {folder}", after
+        )
+
+    assert "/var/lib/sunny is not empty" in stopped_by("/var/lib/sunny")
+    network.run("ssh eu-1 test ! -e /etc/sunny")
+    assert "eu-2: cannot install the package" in stopped_by("/run/postinst")
+    printed = stopped_by("/run/sunny.pid")
+    assert "eu-2: cannot start" in printed and "installing eu-1" not in printed
+    assert "The cluster is open" in follow("1. Restore", "off")
     assert "share" not in network.run("ssh eu-1 ls /dev/shm /etc/sunny")
     status = commands("operate/restore.md", "2. See what is open").rstrip()
     assert "window acquirer" in network.run(f"{status} || [ $? = 1 ]", after)
