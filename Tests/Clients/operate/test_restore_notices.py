@@ -18,11 +18,11 @@ from support.waiting import eventually
 NOTICES = "/v1/restore_notices"
 
 
-def subscribe(v1: Any, amount: int) -> str:
-    terms = {"currency": "usd", "unit_amount": amount, "recurring": {"interval": "day"}}
+def subscribe(v1: Any, amount: int, interval: str = "day", **more: int) -> str:
+    terms = {"currency": "usd", "unit_amount": amount, "recurring": {"interval": interval}}
     price = eventually(lambda: v1.prices.create(terms | {"product_data": {"name": "News"}})).id
     payer = v1.customers.create({"source": "tok_visa"}).id
-    return v1.subscriptions.create({"customer": payer, "items": [{"price": price}]}).id
+    return v1.subscriptions.create({"customer": payer, "items": [{"price": price}]} | more).id
 
 
 def renewals(v1: Any, subscription: str) -> list[str]:
@@ -82,6 +82,33 @@ def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -
     eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["paid"], ["open"]])
     must("clock", "advance", "2d", "--wait", 0, *copy.asked)
     eventually(lambda: states() == [["may_be_canceled"], *[["paid"] * 3] * 3])
+
+
+def test_no_end_of_the_wait_releases_an_invoice_that_a_lost_sale_may_have_paid(site: Site) -> None:
+    original = SiteCluster(site).start()
+    merchants = [new_merchant(original) for _ in ("confirms", "is lifted", "is silent")]
+    soon = int(time.time()) + 120
+    sold = {
+        key: subscribe(client(original, key), 700, "month", trial_end=soon) for _, key in merchants
+    }
+    sale = {"amount": 350, "currency": "usd", "payment_method": "pm_card_amex", "confirm": True}
+    copy = lost_after(
+        original, lambda: [client(original, key).payment_intents.create(sale) for key in sold]
+    )
+    copy.adopt()
+
+    def states_after(span: str) -> list[list[str]]:
+        must("clock", "advance", span, "--wait", 0, *copy.asked)
+        return [renewals(client(copy, key), it) for key, it in sold.items()]
+
+    own = {"Authorization": f"Bearer {merchants[0][1]}"}
+    [notice] = wire.send(copy.base, "GET", NOTICES, None, own).json["data"]
+    assert wire.send(copy.base, "POST", f"{NOTICES}/{notice['id']}/confirm", {}, own).status == 200
+    must("restore", "resume-renewals", "--merchant", merchants[1][0], "--note", "ok", *copy.asked)
+    states_after("4d")
+    # The sale may be claimed for ten minutes.
+    eventually(lambda: states_after("1h") == [["may_be_charged"]] * 3)
+    assert states_after("4d") == [["may_be_charged"]] * 3
 
 
 @pytest.mark.long
