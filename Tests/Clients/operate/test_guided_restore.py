@@ -145,7 +145,7 @@ def test_two_merchants_with_subscriptions_end_with_an_empty_list(disaster: Disas
     eventually(lambda: len(disaster.tasks("lost_sale")) == 2 and not disaster.tasks("window"))
     assign = ["restore", "assign", *asked]
     assert "--merchant" in refused(64, *assign)
-    [sale] = [it["reference"] for it in disaster.tasks("lost_sale") if "7000 usd" in it["what"]]
+    [sale] = [it["reference"] for it in disaster.tasks("lost_sale") if "70.00" in it["what"]]
     must(*assign, sale, "--merchant", "Paper")
     assert "no single open lost sale" in refused(1, *assign, sale, "--merchant", "Gym")
     assert typed(["Nobody", "Gym"], *assign)[0] == 0

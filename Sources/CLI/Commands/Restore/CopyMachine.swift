@@ -75,7 +75,8 @@ struct CopyMachine {
                 "install the package",
                 """
                 umask 022; work=$(mktemp -d); trap 'rm -r "$work"' EXIT; cd "$work"
-                cat > sunny.deb; apt-get update; apt-get install -y ./sunny.deb
+                cat > sunny.deb; dpkg --configure -a || true
+                apt-get update; apt-get install -y ./sunny.deb
                 """, input: "cat -- \(DemoText.quoted(package))")
         }
         if place != .folder {

@@ -40,10 +40,18 @@ struct GuidedRestore {
     private static let readyTimeout = Duration.seconds(20)
 
     func run() throws {
-        if !Files.exists(options.into) { try createFiles() }
+        let isResumed = Files.exists(options.into)
+        if !isResumed { try createFiles() }
         let copy = try CopyFolder(options.into)
-        guard options.nodes.isEmpty || Set(options.nodes) == Set(copy.progress.nodes) else {
-            throw mismatch(copy.progress.nodes.joined(separator: " "))
+        let nodes = copy.progress.nodes.joined(separator: " ")
+        // The safe may have been put away by now.
+        let named = options.sameNodes ? (try? Safe(options.safe[0]))?.nodes ?? [] : options.nodes
+        guard named.isEmpty || Set(named) == Set(copy.progress.nodes) else { throw mismatch(nodes) }
+        if isResumed {
+            // The folder may be left from a drill.
+            output.tellProgress(
+                "going on with the restore in \(options.into), to \(nodes)\n"
+                    + "for another restore, name a new folder with --into")
         }
         let machines = try copy.progress.nodes.map { try CopyMachine($0, in: copy) }
         if copy.progress.stage == .created { try restoreData(on: machines, copy) }
@@ -168,6 +176,10 @@ struct GuidedRestore {
 
     private func open(_ copy: CopyFolder, _ page: RestorePage, at address: String) throws {
         if !options.originalIsOff {
+            if page.original?.fence == .lasting {
+                output.tellProgress(
+                    "an earlier run has opened some shards: the original is shut out")
+            }
             let time = CivilText.text(Timestamp(milliseconds: page.restoredTo ?? 0))
             try questions.confirmOriginalIsOff(restoredTo: time)
         }
@@ -179,9 +191,11 @@ struct GuidedRestore {
             try copy.record { $0.dropped = DroppedText.merged($0.dropped + opening.dropped) }
             return opening
         }
-        var opening = try attempt(acceptsConflicts: options.acceptConflicts)
+        var opening = try attempt(acceptsConflicts: false)
         if !opening.isOpen {
-            try questions.accept(opening.conflicts)
+            if !options.acceptConflicts { try questions.accept(opening.conflicts) }
+            // An open copy no longer tells them.
+            try copy.record { $0.conflicts = opening.conflicts }
             opening = try attempt(acceptsConflicts: true)
         }
         try copy.record { $0.conflicts = opening.conflicts }
@@ -229,7 +243,8 @@ struct GuidedRestore {
             throw CommandFailure(
                 .tryAgain, "the copy does not answer: \(failure.what)", at: machine.name,
                 remedy: "read each node's log (\(machine.log)), and run the same command again. "
-                    + "To restore after a further disaster, name a new folder with --into")
+                    + "If a machine is lost or the nodes' data differ, stop the nodes, empty their "
+                    + "machines, and name a new folder with --into")
         }
     }
 

@@ -64,7 +64,7 @@ struct RestoreQuestions {
         try confirm(
             "Is the original cluster off for good?",
             """
-            The copy has the data as of \(time). It is closed, and sends nothing.
+            The copy has the data as of \(time), and is not open yet.
             Opening it cannot be undone. If the original can still reach an acquirer or a bank,
             both clusters move the same money. Stop it for good, or have its access blocked.
             """, by: "off", option: "--original-is-off")
@@ -89,6 +89,6 @@ struct RestoreQuestions {
         ) { [word: true, "no": false][$0] }
         guard !isConfirmed else { return }
         throw CommandFailure(
-            .tryAgain, "the copy stays closed", remedy: "run the same command again to go on")
+            .tryAgain, "the copy is not opened", remedy: "run the same command again to go on")
     }
 }

@@ -133,7 +133,7 @@ extension RestoreTask {
             ]
         }
         let known = clues.filter { !$0.1.isEmpty }.map { "\($0) \($1)" }.joined(separator: ", ")
-        let sum = found.money.map { " of \($0.amount.minorUnits) \($0.amount.currency.code)" }
+        let sum = found.money.map { " of \($0.amount.formatted)" }
         return "a sale\(sum ?? "") has no merchant (\(known)): \(found.detail)"
     }
 }
