@@ -97,7 +97,10 @@ actor RestoreGuard: LoopActor {
     /// collected with an invoice that the archive lacks.
     private func billsOldDebt(_ invoice: Invoice, _ doubt: Doubt) async -> Bool {
         guard invoice.testClock == nil, !invoice.isRequested(after: doubt),
-            let finalized = invoice.finalization?.at, finalized >= doubt.oldestEnd
+            let finalized = invoice.finalization?.at, finalized >= doubt.oldestEnd,
+            // An imported customer has the time of its creation at Stripe.
+            let customer = await shard.replica.customer(invoice.customer),
+            customer.created < doubt.end
         else { return false }
         if invoice.amountDue > invoice.total { return true }
         var sum: Int64 = 0
