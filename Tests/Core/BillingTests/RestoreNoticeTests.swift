@@ -44,6 +44,7 @@ import Testing
         try isAtPeriodEnd ? world.update(id) { $0.cancelsAtPeriodEnd = true } : world.cancel(id)
         #expect(effect(notice.confirming(at: world.now), id) == .hold)
         #expect(effect(notice.confirming(at: notice.until), id) == .send)
+        #expect(effect(notice.lifted(at: world.last.period.end), id) == .hold)
         try world.give(.holdCanceled(world.last.id))
         try world.advance(days: 5)
         #expect(world.last.collection == .held && world.attempts.count == 1)

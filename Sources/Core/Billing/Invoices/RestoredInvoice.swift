@@ -12,6 +12,7 @@ struct RestoredInvoice {
             // A written-off invoice has no schedule to hold, but a request may wait for it.
             return try Collecting(work: work).refuse(&invoice)
         }
+        if invoice.obstacle == .mayBeCanceled { invoice.obstacle = nil }
         if invoice.status == .draft || invoice.isRunning {
             invoice.interrupted = .held
         } else {

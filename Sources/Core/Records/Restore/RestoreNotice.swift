@@ -79,8 +79,11 @@ public struct RestoreNotice: Hashable, Sendable {
         }
         // A renewal's `period` is the one that has ended. Billing counts in whole seconds.
         let start = invoice.period.end
+        // Such a renewal may await the acquirers' records beyond a lift or the third day.
+        let hasOutlasted = !invoice.isAttempted && start <= resumes
         if let canceled = subscription.canceledInPeriod, invoice.reason == .cycle,
-            until.seconds <= canceled.seconds, canceled <= resumes, start <= canceled,
+            until.seconds <= canceled.seconds, start <= canceled,
+            canceled <= resumes || hasOutlasted && canceled <= confirmed ?? canceled,
             from < start.advanced(byMilliseconds: Self.draftMilliseconds),
             invoice.lines.contains(where: { $0.item == nil })
         {
