@@ -70,7 +70,6 @@ extension GatewayRouter {
     {
         guard !asked.isEmpty else { return [] }
         var (answers, openCount) = ([ShardModels?](repeating: nil, count: asked.count), asked.count)
-        // Waiting for a task's value would leave the loop.
         return await loop.suspend { resumption in
             for (place, shard) in asked.enumerated() {
                 loop.spawn {

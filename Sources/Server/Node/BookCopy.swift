@@ -164,7 +164,7 @@ actor BookCopy<Book: OperatorsBook>: LoopActor, AskHandler {
     }
 }
 
-/// Asks several peers concurrently. Awaiting the values of tasks would leave the loop.
+/// Asks several peers concurrently.
 actor PeerRound: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }

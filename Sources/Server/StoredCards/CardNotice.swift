@@ -75,7 +75,6 @@ private actor CardRelay: LoopActor {
     func tell(_ notices: [CardNotice], deadline: MonotonicInstant) async -> Bool {
         guard !notices.isEmpty else { return false }
         openCount = notices.count
-        // Awaiting a task's value would leave the loop.
         await loop.suspend { (done: Resumption<Void>) in
             for notice in notices {
                 loop.spawn { await self.tell(notice, deadline: deadline, done) }

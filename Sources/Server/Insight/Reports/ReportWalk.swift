@@ -44,7 +44,6 @@ struct ReportWalk: Sendable {
     mutating func next() async -> [UInt8]? {
         if !stretch.isEmpty {
             guard await readPage() else { return nil }
-            // Outside an actor, an asynchronous closure would leave the loop.
             var names = ImportedNames(of: run.owner)
             for id in sheet.markedIDs where names[id] == nil {
                 if let alias: Alias = await replica.stored(id.stem) { names.add(alias) }

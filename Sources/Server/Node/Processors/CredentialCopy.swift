@@ -143,7 +143,6 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         writer.fields(book.version, offering ? book : nil)
         let (ask, deadline) = (writer.bytes, loop.now + Self.timeout)
         guard !peers.isEmpty else { return }
-        // Awaiting a task's value would leave the loop.
         var openCount = peers.count
         await loop.suspend { (done: Resumption<Void>) in
             for peer in peers {
