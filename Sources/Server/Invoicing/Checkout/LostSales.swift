@@ -11,8 +11,11 @@ import StateStore
 //   an adopted charge                                     leads to
 //   ----------------------------------------------------  ----------------------------
 //   is the payment of a session, with its amount          `SettleSession`
-//   is taken by an invoice                                nothing
+//   is taken by an invoice, with its amount               nothing
 //   may be of another order, by `RepeatRule`              the break `PAYMENT:unclaimed`
+//   is taken by an invoice of another amount              the same
+//
+// No record tells which debt or credit a charge includes. Only the shop has seen the lost invoice.
 
 /// Finds the adopted charges whose payers may lack their orders. It stores only its results, so
 /// each term searches again. Loop only.
@@ -30,7 +33,7 @@ struct LostSales {
         var payments: [PaymentID: ChargeClues] = [:]
         /// A host's record names no payment.
         var amounts: [Money: ChargeClues] = [:]
-        /// A subscription's, which the archive may lack altogether.
+        /// A subscription's or an invoice's, which the archive may lack altogether.
         var lost: ChargeClues?
         var areSettled = true
 
@@ -60,11 +63,11 @@ struct LostSales {
                 let life = CheckoutSession.lifetimeSeconds.upperBound * 1000
                 var unpaid = await settleSessions(of: owner, created: first - life...last)
                 if !unpaid.areSettled { isDone = false }
-                if await hasRecurringPrice(owner) { unpaid.lost = ChargeClues(owner: owner) }
+                if await usesBilling(owner) { unpaid.lost = ChargeClues(owner: owner) }
                 guard unpaid.lost != nil || !unpaid.payments.isEmpty else { continue }
                 let now = shard.clock.now(isLive: isLive)
                 let found: [Pair] = await all(.payment, of: owner, created: first...last) {
-                    guard case .payment(let row) = $0, row.payment.isUnclaimed else { return nil }
+                    guard case .payment(let row) = $0, row.payment.isLostSale else { return nil }
                     return unpaid.pair(for: row.payment)
                 }
                 for pair in found {
@@ -83,8 +86,8 @@ struct LostSales {
         var breaks: [PaymentID: ClearingBreak] = [:]
         for (id, (pair, since)) in unclaimed.sorted(by: { $0.key.stem < $1.key.stem }) {
             guard breaks.count < pageSize else { break }
-            guard let payment = await shard.replica.payment(id), payment.isUnclaimed,
-                await !InvoicePayment(shard).isTaken(payment),
+            guard let payment = await shard.replica.payment(id), payment.isLostSale,
+                let detail = await question(about: payment),
                 await shard.replica.clearingBreak(id.unclaimedBreak) == nil
             else {
                 unclaimed[id] = nil
@@ -102,16 +105,26 @@ struct LostSales {
                 breaks[id] = ClearingBreak(
                     id: id.unclaimedBreak, kind: .unproven,
                     source: payment.attempts.last?.trace.link ?? "", subject: "\(id)",
-                    detail: "the restore has lost its order, which may be undelivered: "
-                        + "have \(payment.merchant) find the order, "
-                        + "and deliver it, create its subscription, or refund the payment; "
-                        + "a debt or an invoice item that it has paid must not be billed again",
-                    since: now)
+                    detail: detail, since: now)
             }
         }
         guard !breaks.isEmpty else { return }
         let rows = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
         _ = await shard.proposeCertainly([.stored(rows)])
+    }
+
+    /// The text of its break; nil if an invoice explains all of its money.
+    private func question(about payment: Payment) async -> String? {
+        if let invoice = await InvoicePayment(shard).invoice(paidBy: payment) {
+            guard payment.terms.amount.minorUnits != invoice.amountDue else { return nil }
+            return "it has paid \(invoice.id) with another amount: have \(payment.merchant) repeat "
+                + "the lost change, and check the balance of \(invoice.customer)"
+        }
+        guard payment.isUnclaimed else { return nil }
+        return "the restore has lost its order, which may be undelivered: "
+            + "have \(payment.merchant) find the order, "
+            + "and deliver it, create its subscription, or refund the payment; "
+            + "if it included a debt, a credit or a pending item, correct the customer's balance"
     }
 
     /// The merchant's adopted charges that name no order. It reads all payments of their time.
@@ -129,7 +142,7 @@ struct LostSales {
         let found = await shard.replica.clearingBreak(id.unclaimedBreak)
         guard found.map({ $0.resolution == nil }) ?? isSearching,
             let payment = await shard.replica.payment(id), payment.isUnclaimed,
-            await !InvoicePayment(shard).isTaken(payment)
+            await InvoicePayment(shard).invoice(paidBy: payment) == nil
         else { return nil }
         return payment
     }
@@ -167,8 +180,13 @@ struct LostSales {
         return unpaid
     }
 
-    /// Also true for more prices than one read has.
-    private func hasRecurringPrice(_ owner: MerchantMode) async -> Bool {
+    /// Whether it has invoice items, balances, a recurring price, or more prices than one read has.
+    private func usesBilling(_ owner: MerchantMode) async -> Bool {
+        for kind: RecordKind in [.invoiceItem, .customerTransaction] {
+            let first = AggregateQuery(
+                group: shard.group, kind: AggregateKind(kind), owner: owner.listText, limit: 1)
+            if await !shard.replica.list(first).isEmpty { return true }
+        }
         let query = AggregateQuery(
             group: shard.group, kind: AggregateKind(.price), owner: owner.listText,
             limit: AggregateQuery.limitMax)
@@ -208,10 +226,8 @@ extension CheckoutSession {
 }
 
 extension Payment {
-    fileprivate var isUnclaimed: Bool {
-        hasPayersMoney && terms.details.invoice == nil && terms.details.session == nil
-            && isAdopted
-    }
+    fileprivate var isLostSale: Bool { isAdopted && hasPayersMoney && terms.details.session == nil }
+    fileprivate var isUnclaimed: Bool { isLostSale && terms.details.invoice == nil }
 }
 
 extension PaymentID {

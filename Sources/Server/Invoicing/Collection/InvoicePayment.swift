@@ -114,10 +114,12 @@ struct InvoicePayment {
         return (input, invoice)
     }
 
-    /// Whether an invoice has taken its money.
-    func isTaken(_ payment: Payment) async -> Bool {
-        guard let id = await invoiceID(of: payment) else { return false }
-        return (await shard.replica.stored(id.stem) as Invoice?)?.payment == payment.id
+    /// The invoice that has taken its money.
+    func invoice(paidBy payment: Payment) async -> Invoice? {
+        guard let id = await invoiceID(of: payment),
+            let invoice: Invoice = await shard.replica.stored(id.stem)
+        else { return nil }
+        return invoice.payment == payment.id ? invoice : nil
     }
 
     /// A stand-in that has paid in an entry of the invoice's own payment does not name the invoice.
