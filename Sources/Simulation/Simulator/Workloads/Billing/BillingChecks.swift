@@ -256,7 +256,9 @@ extension Attempt {
 extension Invoice {
     /// Nil for an invoice of prorations alone.
     var billedPeriod: Period? {
-        lines.first { !$0.billed.isProration }?.billed.period
+        let whole = lines.filter { !$0.billed.isProration }
+        // A pending item comes first, and has a period of its own.
+        return (whole.first { $0.item == nil } ?? whole.first)?.billed.period
     }
 
     /// The same in a copy and its original, whatever ids they give.

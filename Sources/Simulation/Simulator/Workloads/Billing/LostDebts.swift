@@ -20,7 +20,11 @@ struct LostDebts {
         order.whileArchiveIsDown = { for customer in debtors { try collect(from: customer) } }
         try run.operations.restore(order)
         try office.pass(days: 8)
-        try office.pass(days: 1)
+        // A renewal is drafted, finalized, and held after a wait. Each step needs a jump.
+        for _ in 0..<3 {
+            try office.pass(days: 1)
+            try run.world.run(for: .seconds(1))
+        }
         for invoice in try office.readAll().invoices where invoice.reason == .cycle {
             let isDebtor = debtors.contains(invoice.customer)
             if invoice.collection == .held {
