@@ -253,6 +253,10 @@ extension RegionLinks {
 
     /// The state of the links, by their owner.
     func status(deadline: MonotonicInstant) async -> RegionLinkStatus {
+        // No owner begins before a restored cluster opens, and `current` would wait for that.
+        guard !node.onLoop({ $0.isClosed }) else {
+            return RegionLinkStatus(region: region, owner: host.leaderToTell, links: nil)
+        }
         if let owner = await current() {
             return RegionLinkStatus(
                 region: region, owner: node.members.own, links: owner.statuses)

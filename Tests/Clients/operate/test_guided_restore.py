@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 from support.browser import running_browser, visitor
-from support.demo import binary, run
+from support.demo import address, binary, read_page, run
 from support.operator_console import running_console
 from support.site import Site, SiteCluster, must, refused
 from support.splits import client
@@ -102,6 +102,7 @@ def test_it_goes_on_after_each_interruption_and_assumes_no_answer(disaster: Disa
     # The interrupted runs have all had the word.
     assert "add --original-is-off" in refused(64, *command)
     assert [typed(lines, *command)[0] for lines in (["", "y"], ["no"])] == [64, 75]
+    assert read_page(address(disaster.node["admin"]) + "/admin/links")[0] == 200
     assert disaster.tasks("closed") and disaster.doctor()["verdict"] == "failed"
 
     assert must(*command, "--original-is-off")["is_ready"]
