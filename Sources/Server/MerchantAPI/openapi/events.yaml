@@ -124,7 +124,7 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/EventList"}}
 
   schemas:
-    EventId: {type: string, pattern: '^evt_[0-9a-v]{3}[0-9A-Za-z]{14}[01][0-9A-Za-z]{7}$'}
+    EventId: {type: string, pattern: '^evt_[0-9a-v]{3}[0-9A-Za-z]{22}$'}
 
     Event:
       type: object
