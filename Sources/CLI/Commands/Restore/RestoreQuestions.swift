@@ -20,6 +20,7 @@ struct RestoreQuestions {
                 guard let line = readLine() else { break }
                 let words = line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
                 if let answer = read(words) { return answer }
+                Console.complain("\"\(words)\" is none of the possible answers.")
             }
         }
         throw CommandFailure(
@@ -67,6 +68,7 @@ struct RestoreQuestions {
             The copy has the data as of \(time), and is not open yet.
             Opening it cannot be undone. If the original can still reach an acquirer or a bank,
             both clusters move the same money. Stop it for good, or have its access blocked.
+            If you stop here, the copy's nodes keep running, and the same command goes on later.
             """, by: "off", option: "--original-is-off")
     }
 

@@ -97,7 +97,10 @@ struct RestoreAssignCommand: ParsableCommand {
                 one.result = error.what
             }
         }
-        output.tellProgress("\(sale): \(one.result)")
+        // The node's answer counts in minor units, unlike the question.
+        let payment = one.result.split { $0 == " " || $0 == ":" }.first { $0.hasPrefix("pi_") }
+        let booked = payment.flatMap { one.isAssigned ? "it is now \($0) of \(merchant)" : nil }
+        output.tellProgress("\(sale): \(booked ?? one.result)")
         return one
     }
 

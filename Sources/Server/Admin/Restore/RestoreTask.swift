@@ -42,8 +42,7 @@ extension RestoreTask {
     static let matching = RestoreTask(
         kind: .matching, id: "sales",
         what: "Sunny looks for the invoices and Checkout sessions of adopted sales",
-        remedy: "wait: ten minutes after the last window and assignment, each sale without one "
-            + "becomes a question")
+        remedy: "wait about ten minutes; each sale without one then becomes a question")
 
     static let unlisted = RestoreTask(
         kind: .unlisted, id: "breaks", what: "a shard has more open breaks than it lists",
@@ -134,6 +133,8 @@ extension RestoreTask {
         }
         let known = clues.filter { !$0.1.isEmpty }.map { "\($0) \($1)" }.joined(separator: ", ")
         let sum = found.money.map { " of \($0.amount.formatted)" }
-        return "a sale\(sum ?? "") has no merchant (\(known)): \(found.detail)"
+        // A plain line's detail begins with its amount again.
+        let notes = found.detail.split(separator: "; ").filter { !$0.hasPrefix("a sale of ") }
+        return "a sale\(sum ?? "") has no merchant (\(known))" + notes.map { "; \($0)" }.joined()
     }
 }

@@ -32,7 +32,10 @@ package struct RestoreTasksPage: Codable, Sendable {
             found += breaks.compactMap { RestoreTask($0) }
             isCut = isCut || breaks.count >= ClearingBreak.listedCountMax
         }
-        if isMatching { found.append(.matching) }
+        // Its ten minutes begin once these have ended.
+        if isMatching, !found.contains(where: { $0.kind == .window || $0.kind == .lostSale }) {
+            found.append(.matching)
+        }
         if isCut { found.append(.unlisted) }
         tasks = RestoreTask.Kind.allCases.flatMap { kind in
             found.filter { $0.kind == kind }.sorted { $0.id < $1.id }
