@@ -78,7 +78,9 @@ struct RestoreAssignCommand: ParsableCommand {
             }
         }
         let count = done.count(where: \.isAssigned)
-        output.tell(done, "assigned \(count) of \(Plural.text(lost.count, "lost sale"))")
+        output.tell(
+            done,
+            "assigned \(Plural.text(count, "lost sale")); the list has \(lost.count - count) more")
         guard count == done.count else { throw ExitCode(ExitStatus.failed.rawValue) }
     }
 

@@ -103,6 +103,11 @@ extension RestoreTask {
             kind = .double
             remedy =
                 "if the merchant has one order, run \(run(.refund)); if two, \(run(.resolve))"
+        } else if suffix == "unclaimed" {
+            kind = .question
+            remedy =
+                "sunny payments explain \(found.subject) shows it. Once it is delivered or "
+                + "refunded, also as a double, run \(run(.resolve))"
         } else if commands.contains(.adopt) {
             kind = .question
             remedy =
