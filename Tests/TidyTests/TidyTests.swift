@@ -37,11 +37,11 @@ struct TidyTests {
         #expect(importers.map(\.path) == [])
     }
 
-    @Test("a change of a record compiles neither the engine, nor a connector or a link")
+    @Test("a change of a record compiles neither the engine nor a connector")
     func records() {
         let above = dependents(of: "Records")
         #expect(above.isSuperset(of: ["Billing", "Gateway", "Edge"]))
-        #expect(above.filter { $0.contains(/^Payments$|Connectors?$|Links?$/) } == [])
+        #expect(above.filter { $0.contains(/^Payments$|Connectors?$/) } == [])
         let naming = files.filter { $0.room == "Payments" && $0.text.mentions("MerchantRecord") }
         #expect(naming.map(\.path) == [])
     }

@@ -5,6 +5,7 @@ import ConfigText
 import Environment
 import Glibc
 import Node
+import Primitives
 import Settings
 
 /// The folder of a guided restore: that of `sunny cluster init`, with an operator, the variables
@@ -67,7 +68,7 @@ final class CopyFolder {
     func writeVariables(admin: String) throws(CommandFailure) {
         let own = [("export SUNNY_ADMIN=", admin), ("export SUNNY_OPERATOR=", operatorFolder)]
         for name in Self.variableFiles where name == "env" || Files.exists("\(path)/\(name)") {
-            let kept = String(decoding: Files.read("\(path)/\(name)") ?? [], as: UTF8.self)
+            let kept = TextDecoder.lenientText(Files.read("\(path)/\(name)") ?? [])
                 .split(separator: "\n").filter { line in !own.contains { line.hasPrefix($0.0) } }
             let lines = own.map { "\($0)\(DemoText.quoted($1))\n" } + kept.map { "\($0)\n" }
             try Files.write(lines.joined(), to: "\(path)/\(name)")
