@@ -294,7 +294,7 @@ class World:
         # Types of reports are no merchant's.
         ids["reporting/report_types"] = "nothing"
         # Only a restore makes a notice: `test_restore_notices.py` tries a stranger's.
-        ids["restore_notices"] = "nothing"
+        ids["restore_notices"] = ids["devices"].replace("dev_", "rstn_")
         ids["balance/history"] = ids["balance_transactions"]
         if collection == "customers":
             ids["balance_transactions"] = ids["own_balance"]
