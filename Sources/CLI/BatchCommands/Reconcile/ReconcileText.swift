@@ -71,11 +71,12 @@ enum ReconcileText {
             let lines = report.inFlight.map { "  \($0.payment)  \($0.detail)" }
             parts.append("In flight, \(lines.count):\n" + lines.joined(separator: "\n"))
         }
+        let count = report.fileSources.reduce(0) { $0 + $1.awaited }
         switch report.verdict {
         case .balanced where report.flows.contains(where: { $0.adjusted != 0 }):
-            parts.append("No break. The sums differ by operators' bookings.")
+            let awaited = count > 0 ? ", and by \(count) that await a file" : ""
+            parts.append("No break. The sums differ by operators' bookings\(awaited).")
         case .balanced where !report.fileSources.isEmpty:
-            let count = report.fileSources.reduce(0) { $0 + $1.awaited }
             parts.append(
                 "No break in the files so far." + (count > 0 ? " \(count) await a file." : ""))
         case .balanced where report.totals.contains(where: { $0.ours != $0.theirs }):
