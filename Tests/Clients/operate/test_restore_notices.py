@@ -111,6 +111,28 @@ def test_no_end_of_the_wait_releases_an_invoice_that_a_lost_sale_may_have_paid(s
     assert states_after("4d") == [["may_be_charged"]] * 3
 
 
+def test_a_lost_invoice_that_used_a_credit_is_in_the_list(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1 = original.v1
+    payer = v1.customers.create({"source": "tok_visa"}).id
+    v1.customers.balance_transactions.create(payer, {"amount": -300, "currency": "usd"})
+
+    def bill() -> None:
+        invoice = v1.invoices.create({"customer": payer, "currency": "usd"}).id
+        item = {"customer": payer, "invoice": invoice, "amount": 1000, "currency": "usd"}
+        v1.invoice_items.create(item)
+        assert v1.invoices.pay(invoice).amount_paid == 700
+
+    copy = lost_after(original, bill)
+    copy.adopt()
+
+    def listed() -> str:
+        must("clock", "advance", "1h", "--wait", 0, *copy.asked)
+        return " ".join(refused(1, "restore", "status", *copy.asked).split())
+
+    eventually(lambda: "correct the customer's balance" in listed())
+
+
 @pytest.mark.long
 def test_the_console_shows_the_lost_period_until_it_is_confirmed(site: Site) -> None:
     original = SiteCluster(site).start()
