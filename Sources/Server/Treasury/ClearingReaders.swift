@@ -103,8 +103,15 @@ package struct ClearingReaders: Sendable {
     /// Tells the acquirers and the bank of test mode the clock's lead.
     package func tellTestClock(lead: Int64) async throws(ClearingError) {
         for source in sources where !source.isLive {
-            try await exchange?.run {
-                try $0.write(Array("\(lead)\n".utf8), to: source.folder.clock)
+            try await exchange?.run { files in
+                let path = source.folder.clock
+                var highest = lead
+                // Of two advances at once, the shorter may come last.
+                if try files.revision(of: path) != nil {
+                    let digits = try files.read(path, at: 0, count: 32).dropLast()
+                    highest = max(lead, Int64(TextDecoder.lenientText(Array(digits))) ?? lead)
+                }
+                try files.write(Array("\(highest)\n".utf8), to: path)
             }.get()
         }
     }
