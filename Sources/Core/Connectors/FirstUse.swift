@@ -1,7 +1,7 @@
 public import Payments
 public import Primitives
 
-/// What a processor tells of the first call with an idempotency key, when it refuses a second.
+/// The state of the first call with an idempotency key, as the refusal of a second one shows it.
 public enum FirstUse: Hashable, Sendable {
     case reference(ProcessorReference)
     /// The processor's id of the object that the call was for.

@@ -4,9 +4,10 @@ import time
 from typing import Any
 
 import pytest
+import stripe
 import yaml
 from playwright.sync_api import expect
-from support import openapi, wire
+from support import checkout, openapi, wire
 from support.browser import running_browser, visitor
 from support.console import Person
 from support.console_pages import DESK, Tab
@@ -111,26 +112,65 @@ def test_no_end_of_the_wait_releases_an_invoice_that_a_lost_sale_may_have_paid(s
     assert states_after("4d") == [["may_be_charged"]] * 3
 
 
-def test_a_lost_invoice_that_used_a_credit_is_in_the_list(site: Site) -> None:
+def draft(v1: Any, payer: str) -> str:
+    invoice = v1.invoices.create({"customer": payer, "currency": "usd"}).id
+    item = {"customer": payer, "invoice": invoice, "amount": 1000, "currency": "usd"}
+    v1.invoice_items.create(item)
+    return invoice
+
+
+def book(v1: Any, payer: str, amount: int) -> None:
+    v1.customers.balance_transactions.create(payer, {"amount": amount, "currency": "usd"})
+
+
+def test_the_debt_and_the_credit_of_lost_invoices_count_once(site: Site) -> None:
     original = SiteCluster(site).start()
     v1 = original.v1
-    payer = v1.customers.create({"source": "tok_visa"}).id
-    v1.customers.balance_transactions.create(payer, {"amount": -300, "currency": "usd"})
+    debtor, creditor = (v1.customers.create({"source": "tok_visa"}).id for _ in range(2))
+    balances, paid = {debtor: 500, creditor: -300}, {debtor: [], creditor: []}
+    for payer, amount in balances.items():
+        book(v1, payer, amount)
 
-    def bill() -> None:
-        invoice = v1.invoices.create({"customer": payer, "currency": "usd"}).id
-        item = {"customer": payer, "invoice": invoice, "amount": 1000, "currency": "usd"}
-        v1.invoice_items.create(item)
-        assert v1.invoices.pay(invoice).amount_paid == 700
+    def pay(payer: str, card: str) -> None:
+        method = v1.payment_methods.attach(card, {"customer": payer}).id
+        done = v1.invoices.pay(draft(v1, payer), {"payment_method": method})
+        paid[payer].append(done.amount_paid)
 
-    copy = lost_after(original, bill)
+    copy = lost_after(original, lambda: [pay(payer, "pm_card_amex") for payer in paid])
     copy.adopt()
+    v1 = copy.v1
 
     def listed() -> str:
         must("clock", "advance", "1h", "--wait", 0, *copy.asked)
         return " ".join(refused(1, "restore", "status", *copy.asked).split())
 
     eventually(lambda: "correct the customer's balance" in listed())
+    price = {"currency": "usd", "unit_amount": 700, "recurring": {"interval": "month"}}
+    line = {"price_data": price | {"product_data": {"name": "News"}}, "quantity": 1}
+    order = {"mode": "subscription", "customer": debtor, "line_items": [line]}
+    page = v1.checkout.sessions.create(order | {"success_url": "https://shop.example"}).url
+    assert "problem=unavailable" in checkout.send_form(page)
+    again = v1.invoices.finalize_invoice(draft(v1, debtor), {"expand": ["payments"]})
+    intent = again.payments.data[0].payment.payment_intent
+    for request in (
+        lambda: v1.invoices.pay(again.id),
+        lambda: v1.payment_intents.confirm(intent, {"payment_method": "pm_card_visa"}),
+    ):
+        with pytest.raises(stripe.InvalidRequestError) as refusal:
+            request()
+        assert refusal.value.code == "restore_unconfirmed"
+    assert v1.invoices.retrieve(again.id).attempt_count == 0
+    pay(creditor, "pm_card_visa")
+
+    v1.invoices.void_invoice(again.id)
+    for payer, amount in balances.items():
+        book(v1, payer, -amount)
+    own = {"Authorization": f"Bearer {copy.key}"}
+    [notice] = wire.send(copy.base, "GET", NOTICES, None, own).json["data"]
+    assert wire.send(copy.base, "POST", f"{NOTICES}/{notice['id']}/confirm", {}, own).status == 200
+    for payer in paid:
+        pay(payer, "pm_card_visa")
+    assert paid == {debtor: [1500, 1000], creditor: [700, 700, 1300]}
 
 
 @pytest.mark.long

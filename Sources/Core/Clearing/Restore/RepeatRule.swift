@@ -28,6 +28,7 @@ import Primitives
 //   8  The lost entries may have changed its card and its amount. Only an old invoice waits, or is
 //      held by a charge that does not name it. One that bills a debt or old pending items is
 //      asked again as the old invoice, without clues, with which the original may have done so.
+//      A request to pay it is then refused, until its merchant has confirmed the restore.
 //   9  Unclaimed if the session itself may be lost, so that its amount is unknown.
 //
 // After a recovery without the archive's log, nothing tells the fate of an old deferral. It fails,

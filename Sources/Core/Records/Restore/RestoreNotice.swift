@@ -93,6 +93,17 @@ public struct RestoreNotice: Hashable, Sendable {
     }
 }
 
+extension BillingRefusal {
+    public static var restoreUnconfirmed: BillingRefusal {
+        BillingRefusal(
+            .invalid,
+            "This includes a balance or an invoice item that may have been paid before the gateway "
+                + "was restored. Correct the customers' balances, confirm the notice in "
+                + "/v1/restore_notices, and send a new request.",
+            code: "restore_unconfirmed")
+    }
+}
+
 extension Subscription {
     /// The time of a request that leaves it no further period.
     public var canceledInPeriod: Timestamp? {

@@ -29,6 +29,11 @@ struct AgreeToQuote: RecordCommand {
         guard let quote = await Quoter(shard, of: context.owner).quote(session, code: code),
             session.terms.with(quote).fingerprint == form.revision
         else { throw .checkout(.formOutdated) }
+        if let restore = RestoreGuard.of(shard, isLive: context.owner.isLive),
+            await restore.refusesRequest(for: quote, of: session)
+        {
+            throw Refusal(.restoreUnconfirmed)
+        }
         // A new revision would fail the first copy of a form that was sent twice at once.
         if let old = session.terms.quoted?.agreement,
             session.terms.fingerprint == form.revision,

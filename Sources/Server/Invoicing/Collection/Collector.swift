@@ -19,7 +19,7 @@ import Records
 /// Does the billing engine's directives. Callers hold no lane. Loop only.
 struct Collector: Sendable {
     private let shard: ShardGateway
-    private let restore: RestoreGuard
+    let restore: RestoreGuard
 
     init(_ shard: ShardGateway) { (self.shard, restore) = (shard, RestoreGuard(shard)) }
 

@@ -12,6 +12,11 @@ struct InvoiceParticipant: CollectingParticipant {
     /// The directive of a command of the `Collector`, with the input that gave it.
     var errand: (directive: BillingDecision.Directive, input: BillingInput)?
 
+    /// Whether the merchant or the payer has asked for the command.
+    private var isRequested: Bool {
+        if case .attempt(let plan)? = errand?.directive { !plan.isAutomatic } else { true }
+    }
+
     func followsOthers(on payment: Payment) -> Bool { true }
 
     func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] {
@@ -80,6 +85,11 @@ struct InvoiceParticipant: CollectingParticipant {
         if let refusal = await refusal(ofCodeOn: found, in: shard) { return .refusal(refusal) }
         if errand == nil, await shard.replica.customer(found.customer)?.details == nil {
             return .refusal(Refusal(.invoiceClosed))
+        }
+        if isRequested, let restore = RestoreGuard.of(shard, isLive: payment.isLive),
+            await restore.refusesRequest(for: found)
+        {
+            return .refusal(Refusal(.restoreUnconfirmed))
         }
         // An invoice waits for a link anyway, and needs no promise that an issuer may break.
         order.deferral = .forbidden

@@ -33,16 +33,20 @@ package actor RenewalWaitService: AnsweringService {
             let subscription: Subscription? = await shard.replica.stored(stem)
             guard subscription?.canceledInPeriod != nil else { return .send }
         }
-        let query = AggregateQuery(
-            group: shard.group, kind: AggregateKind(.restoreNotice), owner: invoice.owner.listText,
-            limit: noticeCountMax)
-        let notices = await shard.replica.list(query).compactMap(\.restoreNotice)
+        let notices = await notices(of: invoice.owner, in: shard)
         let now = shard.clock.now(isLive: invoice.owner.isLive)
         // Read last, so that it has every cancellation from before a confirmation.
         guard let subscription: Subscription = await shard.replica.stored(stem) else {
             return .send
         }
         return notices.map { $0.effect(on: invoice, of: subscription, at: now) }.max() ?? .send
+    }
+
+    static func notices(of owner: MerchantMode, in shard: ShardGateway) async -> [RestoreNotice] {
+        let query = AggregateQuery(
+            group: shard.group, kind: AggregateKind(.restoreNotice), owner: owner.listText,
+            limit: noticeCountMax)
+        return await shard.replica.list(query).compactMap(\.restoreNotice)
     }
 
     /// Waiting invoices stay due, with a backoff of minutes.

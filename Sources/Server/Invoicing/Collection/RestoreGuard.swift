@@ -42,8 +42,9 @@ actor RestoreGuard: LoopActor {
     {
         guard let doubt = shard.window.newest(isLive: payment.isLive) else { return .clear }
         var verdict = await ruling(on: invoice, payment, method, doubt)
-        if verdict == .send, await billsOldDebt(invoice, doubt) {
-            verdict = await ruling(onDebtOf: invoice, doubt)
+        if verdict == .send, !invoice.isRequested(after: doubt), await billsOldDebt(invoice, doubt)
+        {
+            verdict = await ruling(onDebtsOf: invoice.owner, in: invoice.currency, doubt)
         }
         let now = shard.clock.now(isLive: payment.isLive)
         switch verdict {
@@ -63,6 +64,40 @@ actor RestoreGuard: LoopActor {
             else { return .wait }
             return verdict == .same(charge) ? .adopt(found) : .claim(found)
         }
+    }
+
+    /// Nil where the shard was never restored. Loop only.
+    static func of(_ shard: ShardGateway, isLive: Bool) -> RestoreGuard? {
+        guard shard.window.newest(isLive: isLive) != nil else { return nil }
+        return shard.services.first(InvoicingService.self)?.collector.restore
+    }
+
+    /// Whether an attempt of the merchant or the payer may collect a debt again.
+    func refusesRequest(for invoice: Invoice) async -> Bool {
+        guard let doubt = shard.window.newest(isLive: invoice.owner.isLive),
+            await billsOldDebt(invoice, doubt)
+        else { return false }
+        return await refusesDebts(of: invoice.owner, in: invoice.currency, doubt)
+    }
+
+    /// The same for a page that adds its customer's debt to a new subscription.
+    func refusesRequest(for quote: SubscriptionQuote, of session: CheckoutSession) async -> Bool {
+        guard quote.due > quote.total, let customer = session.terms.customer,
+            let currency = session.terms.currency,
+            let doubt = shard.window.newest(isLive: session.owner.isLive),
+            await isOld(customer, doubt)
+        else { return false }
+        return await refusesDebts(of: session.owner, in: currency, doubt)
+    }
+
+    /// Only the merchant has seen the lost invoices, and its confirmation says that it has
+    /// corrected the balances. A request is also its way to release a held invoice.
+    private func refusesDebts(of owner: MerchantMode, in currency: Currency, _ doubt: Doubt) async
+        -> Bool
+    {
+        let notices = await RenewalWaitService.notices(of: owner, in: shard)
+        guard notices.contains(where: { $0.confirmed == nil }) else { return false }
+        return await ruling(onDebtsOf: owner, in: currency, doubt) != .send
     }
 
     /// Reads the strongest evidence first, and stops at the first that decides.
@@ -96,11 +131,8 @@ actor RestoreGuard: LoopActor {
     /// Whether the copy has put a debt or pending items on it, which the original may have
     /// collected with an invoice that the archive lacks.
     private func billsOldDebt(_ invoice: Invoice, _ doubt: Doubt) async -> Bool {
-        guard invoice.testClock == nil, !invoice.isRequested(after: doubt),
-            let finalized = invoice.finalization?.at, finalized >= doubt.oldestEnd,
-            // An imported customer has the time of its creation at Stripe.
-            let customer = await shard.replica.customer(invoice.customer),
-            customer.created < doubt.end
+        guard let finalized = invoice.finalization?.at, finalized >= doubt.oldestEnd,
+            await isOld(invoice.customer, doubt)
         else { return false }
         if invoice.amountDue > invoice.total { return true }
         var sum: Int64 = 0
@@ -113,9 +145,17 @@ actor RestoreGuard: LoopActor {
         return sum > 0
     }
 
-    /// Asks for that lost invoice, of which only the merchant is known.
-    private func ruling(onDebtOf invoice: Invoice, _ doubt: Doubt) async -> RepeatVerdict {
-        let (owner, sales) = (invoice.owner, LostSales(shard))
+    /// An imported customer has the time of its creation at Stripe.
+    private func isOld(_ id: CustomerID, _ doubt: Doubt) async -> Bool {
+        guard let customer = await shard.replica.customer(id) else { return false }
+        return customer.created < doubt.end && customer.details?.billing.testClock == nil
+    }
+
+    /// Asks for a lost invoice, of which only the merchant is known.
+    private func ruling(onDebtsOf owner: MerchantMode, in currency: Currency, _ doubt: Doubt) async
+        -> RepeatVerdict
+    {
+        let sales = LostSales(shard)
         let isSearching =
             shard.clock.now(isLive: owner.isLive)
             < doubt.end.advanced(byMilliseconds: LostSales.searchMilliseconds)
@@ -133,7 +173,7 @@ actor RestoreGuard: LoopActor {
         }
         for id in search?.charges ?? [] {
             guard let charge = await sales.unexplained(id, isSearching: isSearching),
-                charge.terms.amount.currency == invoice.currency
+                charge.terms.amount.currency == currency
             else { continue }
             let verdict = rule.verdict(on: own, among: [ChargeClues(charged: charge)])
             if verdict != .send { return verdict }

@@ -408,6 +408,7 @@ extension CommandReply {
         case .outcome(.refused(.noLinkAvailable, _), _),
             .outcome(.refused(.object(.unserved), _), _), .outcome(.refused(.object(.rate), _), _):
             throw isCard ? .unavailable : .failed
+        case .outcome(.refused(.object(.billing(.restoreUnconfirmed)), _), _): throw .unavailable
         case .outcome(.refused, _): throw isCard ? .declined : .failed
         case .outcome(let outcome, _): return outcome.progress
         }

@@ -20,14 +20,16 @@ function Banner({ of, onDone }: { of: RestoreNotice; onDone: () => void }): JSX.
         Waiting renewals are then charged. If you have canceled a subscription during the wait, its
         renewal is held for your decision instead.
       </p>
-      <Check name="checked" label="I have repeated the lost cancellations" required />
+      <Check name="checked" required
+        label="I have repeated the lost cancellations and corrected the balances" />
     </Action>
   );
   return (
     <Notice tone="warn" action={action}>
       The gateway was restored from a backup. Changes from {formatFullTime(lost_period.start)} to
       {" "}{formatFullTime(lost_period.end)} may be lost. Compare them with your own records, and
-      repeat lost cancellations.
+      repeat lost cancellations. If a lost invoice included a debt or a credit, correct its
+      customer’s balance.
       {settings_as_of < lost_period.start
         && ` Products, prices and fraud rules are as of ${formatFullTime(settings_as_of)}.`}
       {renewals_resume_at !== null

@@ -57,12 +57,17 @@ final class NoticeAnswers: @unchecked Sendable {
             let client = ShopClient(gateway, secretKey: key, name: "notices.\(cases.count)")
             // The next restore may lose the notice.
             client.refusals = [404]
-            for notice in try client.list("/v1/restore_notices") {
-                client.send("POST", "/v1/restore_notices/\(notice["id"]?.text ?? "")/confirm", "")
-            }
+            try confirm(by: client)
             try run.desk.wait("a restore's confirmation") { client.openCount == 0 }
         }
         return waits.isEmpty
+    }
+
+    /// Does not wait for the answers.
+    func confirm(by client: ShopClient) throws {
+        for notice in try client.list("/v1/restore_notices") {
+            client.send("POST", "/v1/restore_notices/\(notice["id"]?.text ?? "")/confirm", "")
+        }
     }
 
     /// Takes the commits of all leaders.

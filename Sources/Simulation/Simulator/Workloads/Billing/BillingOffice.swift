@@ -142,11 +142,18 @@ final class BillingOffice {
             let books = try readAll()
             let held = books.invoices.filter { $0.collection == .held }
             let checks = BillingChecks(books, money, self)
+            if !held.isEmpty { try confirmRestores() }
             for invoice in held { release(invoice, isCharged: checks.isCharged(invoice)) }
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
             if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
         }
+    }
+
+    /// The operator may have lifted the renewals' wait, which lets no request collect an old debt.
+    func confirmRestores() throws {
+        try run.operations.notices.confirm(by: client)
+        try awaitAnswers()
     }
 
     /// An old invoice's attempt may meet another's unclaimed sale long after the window. It then

@@ -30,6 +30,7 @@ struct LostDebts {
             if invoice.collection == .held {
                 office.count("lost_debt_held")
                 _ = try office.ask("/v1/customers/\(invoice.customer)", "balance=-500")
+                try office.confirmRestores()
                 _ = try office.ask("/v1/invoices/\(invoice.id)/pay", "")
                 if !isDebtor { run.gateway.fail("P3 \(invoice.id) was held") }
             } else if isDebtor, invoice.paidAt != nil {
