@@ -235,6 +235,12 @@ public enum ClusterFeature: Hashable, Sendable {
     case riskThresholds
     /// Merchants' notices of a restore, for whose confirmation renewals wait.
     case restoreNotices
+    /// The list of merchants' debts, and their repayments and write-offs.
+    case merchantDebts
+    /// Operators' controls over merchants, and debts that hold back payouts.
+    case merchantControls
+    /// Merchants' sales, refunds and disputes by day, and their ranking by exposure.
+    case turnover
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -275,7 +281,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .leanPayments: .twentyFifth
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
             .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
-            .restoreNotices:
+            .restoreNotices, .merchantDebts, .merchantControls, .turnover:
             .twentySixth
         }
     }

@@ -190,6 +190,9 @@ package struct GatewayBacklog: Sendable {
     package var overdueBillingCount = 0
     package var heldInvoiceCount = 0
     package var refusedInvoiceCount = 0
+    /// Merchants with each warning sign, by mode.
+    package var disputeRateCounts = ["live": 0, "test": 0]
+    package var volumeJumpCounts = ["live": 0, "test": 0]
     package var archiveLag = Duration.zero
     /// By link: how much of the fullest pool of terminals is used.
     package var terminalPercents: [String: Int] = [:]

@@ -93,7 +93,7 @@ import Testing
             let id = Samples.payment(number)
             let (after, events) = try paid(id)
             let facts: [ShardEvent] = [
-                .eventsKept, .testClock(lead: 0), .countsInTotals,
+                .eventsKept, .testClock(lead: 0), .countsInTotals(withTurnover: true),
                 .payment(
                     PaymentScope(after), base: 0,
                     events: [.created(Samples.creation(id))] + events),
@@ -179,7 +179,7 @@ import Testing
             let events = try payment.decide(command, in: context, traces: &traces).get()
             for event in events { try payment.evolve(event) }
             let verdict = try apply([
-                .eventsKept, .testClock(lead: 0), .countsInTotals,
+                .eventsKept, .testClock(lead: 0), .countsInTotals(withTurnover: true),
                 .payment(PaymentScope(payment), base: base, events: events),
             ])
             #expect(verdict == .applied)

@@ -179,6 +179,7 @@ enum KindSamples {
             writer.fields(payment, 0 as Int, 1 as Int, false)
             return .money(.submission(try Submission(encoded: writer.bytes)))
         case .backup: return .backup(.adopted(request: "a", payment))
+        case .turnover: return .turnover(Turnover(owner: owner))
         case .totals: return .totals(HourTotals(owner: owner, hour: 1))
         case .auditPlace: return try read { $0.fields(Samples.merchant, 1 as UInt64, UInt64?.none) }
         case .changes, .changePage: return try read { $0.fields(now, 1 as UInt64, now, [UInt8]()) }

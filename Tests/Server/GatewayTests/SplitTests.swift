@@ -78,7 +78,7 @@ private struct Shard {
         }
         let key = KeyFacts(merchant: merchant, claim: Samples.key(number).claim, requestID: "req_1")
         return [
-            .eventsKept, .testClock(lead: 7), .countsInTotals,
+            .eventsKept, .testClock(lead: 7), .countsInTotals(withTurnover: true),
             .payment(PaymentScope(payment), base: 0, events: events),
             .keyCompleted(key, .payment, payment: id),
         ]

@@ -18,7 +18,8 @@ import Testing
 
         // These count merchants, currencies, links and files.
         let rows: [RowKind] = [
-            .books, .shard, .feed, .purse, .cursor, .progress, .totals, .models, .retention,
+            .books, .shard, .feed, .purse, .cursor, .progress, .totals, .turnover, .models,
+            .retention,
         ]
         let lasting = rows.map(\.rawValue) + [RecordKind.account, .plan].map(\.rawValue)
         #expect(after.filter { !lasting.contains($0.key) } == [:])

@@ -30,6 +30,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case identityProvider = 210
     case valueList, listItem
     case flagBook = 162
+    case controlDefaults = 163
     case firewallBook = 220
     case reportRun = 221
     case sanctionsCase = 223
@@ -80,7 +81,7 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     case disputePlace, warningPlace, backup
     case sessionDue = 38
     case totals = 41
-    case auditPlace
+    case auditPlace, turnover
     /// An approved card or customer without a slot. Its number is below that of the slots, so that
     /// a split purges it after them.
     case knownProfile = 49

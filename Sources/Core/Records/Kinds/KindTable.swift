@@ -72,6 +72,8 @@ extension RecordKind {
         case .offlineSettings:
             RecordSchema(.init(record: 135), needs: .deferredPayments)
         case .firewallBook: RecordSchema(.init(record: 220), needs: .firewall)
+        case .controlDefaults:
+            RecordSchema(.init(record: rawValue, query: rawValue), needs: .merchantControls)
         case .flagBook: RecordSchema(.init(record: 162), needs: .featureFlags)
         case .promotionCodeEntry: RecordSchema(.init(record: rawValue), needs: .billing)
         case .storedCard, .cardRelease:
@@ -230,7 +232,7 @@ extension RecordKind {
                 .stays, .lost(because: "the copy continues the chain"),
                 .forever(because: "evidence"), .kept(because: "staff"),
                 .screened(by: "the audit log"))
-        case .credentialBook, .firewallBook, .flagBook, .assessmentBook:
+        case .credentialBook, .firewallBook, .flagBook, .assessmentBook, .controlDefaults:
             .init(.stays, .carried, setting, .noPerson, .screened(by: "the admin routes"))
         }
     }
@@ -269,7 +271,8 @@ extension RowKind {
         case .piece:
             .init(
                 .followsMerchant, .replayed, .untilEmptied, .derived, .absent)
-        case .purse, .totals: .init(.followsMerchant, .replayed, sums, .noPerson, .absent)
+        case .purse, .totals, .turnover:
+            .init(.followsMerchant, .replayed, sums, .noPerson, .absent)
         case .books: .init(.byRow, .replayed, sums, .noPerson, .absent)
         case .cursor, .progress: .init(.byRow, .replayed, position, .noPerson, masked)
         case .clearingBreak:

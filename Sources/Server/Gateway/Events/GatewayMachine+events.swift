@@ -12,6 +12,7 @@ struct EntryContext {
     let stamp: Timestamp
     let keepsEvents: Bool
     let keepsTotals: Bool
+    private(set) var keepsTurnover = false
     private(set) var tellsAllChanges = false
     private(set) var answersByVersion = false
     private(set) var namesDueOwners = false
@@ -30,6 +31,7 @@ struct EntryContext {
         for (place, event) in entry.events.enumerated() {
             switch event {
             case .testClock(let lead) where place == 1: testLead = lead
+            case .countsInTotals(true) where place == 2: keepsTurnover = true
             case .allChangesTold: tellsAllChanges = true
             case .answersByVersion: answersByVersion = true
             case .dueOwnersNamed: namesDueOwners = true

@@ -52,6 +52,7 @@ extension AggregateKind {
     static let changePage = Self(row: .changePage)
     static let sessionDue = Self(row: .sessionDue)
     package static let totals = Self(row: .totals)
+    package static let turnover = Self(row: .turnover)
     package static let auditPlace = Self(row: .auditPlace)
     package static let profile = Self(row: .profile)
     package static let knownProfile = Self(row: .knownProfile)

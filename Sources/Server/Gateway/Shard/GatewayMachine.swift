@@ -37,6 +37,7 @@ public enum GatewayMachine: ShardMachine {
                 if entry.keepsTotals {
                     let time = scope.timeInTotals(entry.stamp, testLead: entry.testLead)
                     keys.known.append(.totals(MerchantMode(scope), at: time, in: group))
+                    keys.known.append(.turnover(MerchantMode(scope), in: group))
                 }
             case .methodCreated(let method):
                 keys.created.append(.method(method.id, in: group))
@@ -331,7 +332,7 @@ public enum GatewayMachine: ShardMachine {
         let postedCount = current?.payment.ledger.count ?? 0
         let surpluses = current?.payment.surpluses ?? []
         let wasDue = current?.payment.expires
-        let captured = current?.payment.amountCaptured ?? 0
+        let sold = context.keepsTotals && current != nil ? Sales(current!.payment) : Sales()
         var lines: [EventLine] = []
         lines.reserveCapacity(2)
         var review = current?.payment.review
@@ -368,13 +369,15 @@ public enum GatewayMachine: ShardMachine {
             }
         }
         guard let payment = current?.payment else { return }
+        if context.keepsTurnover { countTurnover(of: payment, since: sold, scope, context, &table) }
         if payment.ledger.count > postedCount, !payment.isPaidToMerchant {
             post(payment, from: postedCount, scope, context, &table)
         }
         SurplusBooks.post(payment, since: surpluses, group, &table)
         table.set(key, .payment(current!))
         if context.keepsTotals {
-            count(events, of: scope, captured: payment.amountCaptured - captured, context, &table)
+            let captured = payment.amountCaptured - sold.volume
+            count(events, of: scope, captured: captured, context, &table)
         }
         if context.keepsEvents { list(events, of: payment, group, &table) }
         tell(lines, to: MerchantMode(scope), group, &table)

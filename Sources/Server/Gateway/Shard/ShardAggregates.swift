@@ -32,6 +32,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case backup(BackupRow)
     indirect case changes(ChangePage)
     case totals(HourTotals)
+    case turnover(Turnover)
     indirect case auditPlace(AuditPlace)
     case opaque(OpaqueRow)
 
@@ -276,6 +277,9 @@ extension GatewayAggregate: ShardAggregate {
         case .totals(let totals):
             writer.fields(totals)
             (owner, created) = (totals.owner.listText, totals.hour)
+        case .turnover(let turnover):
+            writer.fields(turnover)
+            owner = ""
         case .auditPlace(let place):
             writer.fields(place)
             (owner, created) = ("\(place.merchant)", Int64(clamping: place.request))
@@ -343,6 +347,7 @@ extension GatewayAggregate: ShardAggregate {
         case .backup: self = .backup(try reader.field())
         case .changes, .changePage: self = .changes(try reader.field())
         case .totals: self = .totals(try reader.field())
+        case .turnover: self = .turnover(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
         case .profile, .knownProfile, .cardHistory, .models, .pack, .retention:
             self = .opaque(try reader.field())

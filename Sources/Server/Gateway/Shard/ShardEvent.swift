@@ -39,8 +39,8 @@ public enum ShardEvent: Hashable, Sendable {
     /// Ids of events and traces leave out those that the original may have used.
     case idRangesSkipped(eras: Int, traces: UInt64)
     /// The entry's payments count in their merchants' totals: third in an entry.
-    /// This and later cases need version 7.
-    case countsInTotals
+    /// This and later cases need version 7, and the turnover version 26.
+    case countsInTotals(withTurnover: Bool)
     indirect case auditPlaced(AuditPlace)
     case opaque([OpaqueRow])
     /// Merchants get the announcements that version 8 of the cluster has added.
@@ -124,7 +124,7 @@ extension ShardEvent: BinaryCodable {
         case .backup(let row): writer.fields(13, row)
         case .recordCarried(let record): writer.fields(14, record)
         case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
-        case .countsInTotals: writer.fields(40)
+        case .countsInTotals(let withTurnover): writer.fields(withTurnover ? 43 : 40)
         case .changesKept: writer.fields(227 as UInt8)
         case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .dueOwnersNamed: writer.fields(120)
@@ -171,7 +171,8 @@ extension ShardEvent: BinaryCodable {
         case 13: self = .backup(try reader.field())
         case 14: self = .recordCarried(try reader.field())
         case 15: self = .idRangesSkipped(eras: try reader.field(), traces: try reader.field())
-        case 40: self = .countsInTotals
+        case 40: self = .countsInTotals(withTurnover: false)
+        case 43: self = .countsInTotals(withTurnover: true)
         case 227: self = .changesKept
         case 240: self = .removed(try reader.field())
         case 120: self = .dueOwnersNamed

@@ -332,8 +332,11 @@ package actor ShardGateway: LoopActor {
         kept.reserveCapacity(events.count + 4)
         if version.supports(.events) { kept.append(.eventsKept) }
         if version.supports(.testClock) { kept.append(.testClock(lead: clock.testLead)) }
-        if version.supports(.hourlyTotals), events.contains(where: { $0.isCounted }) {
-            kept.append(.countsInTotals)
+        let withTurnover = version.supports(.turnover)
+        if version.supports(.hourlyTotals),
+            events.contains(where: { withTurnover ? $0.changesTurnover : $0.isCounted })
+        {
+            kept.append(.countsInTotals(withTurnover: withTurnover))
         }
         kept += events
         if version.supports(.furtherEvents), events.contains(where: { $0.isToldInTwoWays }) {

@@ -38,6 +38,7 @@ package enum RowFate: Hashable, Sendable {
         case .feed, .eventCopy: self.init(IdentifierStem(beginning: key.id))
         case .delivery(let progress): self.init(progress.endpoint.stem)
         case .totals(let totals): self.init(totals.owner.merchant.stem)
+        case .turnover(let turnover): self.init(turnover.owner.merchant.stem)
         case .money(let row): self.init(row)
         case .backup(let row): self.init(row)
         case .opaque(let row) where row.kind == .retention: self = RetentionRows.fate(of: row)
