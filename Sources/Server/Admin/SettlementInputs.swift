@@ -271,7 +271,7 @@ package struct SkipInput: AdminInput {
 }
 
 extension BreakAnswer {
-    fileprivate func line() throws(AdminError) -> String {
+    func line() throws(AdminError) -> String {
         switch self {
         case .done(let text): return text
         case .refused(let reason): throw AdminError(409, reason)
@@ -289,7 +289,7 @@ extension AdminCall {
 }
 
 extension AdminError {
-    fileprivate init(_ obstacle: MoneyObstacle) {
+    init(_ obstacle: MoneyObstacle) {
         switch obstacle {
         case .tooOld(let name): self = .tooOld(name)
         case .noLeader: self.init(503, "the leader of a shard did not answer")

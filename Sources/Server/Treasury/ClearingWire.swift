@@ -2,6 +2,7 @@ package import Clearing
 import Gateway
 package import Payments
 package import Primitives
+package import Records
 package import Topology
 
 /// A request to a shard's leader, from the reader of a folder or from an operator.
@@ -33,6 +34,10 @@ package enum ClearingAsk: Hashable, Sendable {
     case sanctions(SanctionsAsk)
     case `break`(BreakAsk)
     case window(WindowAsk)
+    /// The debts whose names follow `after`. This and the next case need version 26.
+    case debts(isLive: Bool, after: String)
+    /// Answered like a break, with `noSuchBreak` by the shards of other merchants.
+    case endDebt(DebtBooking, isTrial: Bool)
     /// The message of another service, which was released inside this ask. Its tag is F0.
     case forwarded(message: [UInt8])
 }
@@ -56,6 +61,7 @@ package enum ClearingAnswer: Hashable, Sendable {
     case sanctions(SanctionsStanding)
     case `break`(BreakAnswer)
     case doubts([Doubt])
+    case debts([Debt], hasMore: Bool)
     /// The answer of another service.
     case forwarded([UInt8])
 }
@@ -88,6 +94,8 @@ extension ClearingAsk: ServiceAsk {
         case .sanctions(let ask): writer.fields(223 as UInt8, ask)
         case .break(let ask): writer.fields(40, ask)
         case .window(let ask): writer.fields(50, ask)
+        case .debts(let isLive, let last): writer.fields(44, isLive, last)
+        case .endDebt(let booking, let isTrial): writer.fields(45, booking, isTrial)
         case .books(let ask): writer.fields(9, ask)
         case .resend(let id, let note): writer.fields(10, id, note)
         case .inbox(let source, let ask): writer.fields(20, source, ask)
@@ -120,6 +128,8 @@ extension ClearingAsk: ServiceAsk {
         case 20: self = .inbox(source: try reader.field(), try reader.field())
         case 30: self = .find(source: try reader.field(), try reader.field())
         case 40: self = .break(try reader.field())
+        case 44: self = .debts(isLive: try reader.field(), after: try reader.field())
+        case 45: self = .endDebt(try reader.field(), isTrial: try reader.field())
         case 50: self = .window(try reader.field())
         case 100:
             self = .surplus(
@@ -148,6 +158,7 @@ extension ClearingAnswer: BinaryCodable {
         case .found(let times): writer.fields(30, times)
         case .break(let answer): writer.fields(40, answer)
         case .doubts(let doubts): writer.fields(50, doubts)
+        case .debts(let page, let hasMore): writer.fields(44, page, hasMore)
         case .sanctions(let standing): writer.fields(223 as UInt8, standing)
         case .forwarded(let answer): writer.writeRaw([240] + answer)
         case .otherSlots: writer.fields(150 as UInt8)
@@ -168,6 +179,7 @@ extension ClearingAnswer: BinaryCodable {
         case 20: self = .inbox(try reader.field())
         case 30: self = .found(try reader.field())
         case 40: self = .break(try reader.field())
+        case 44: self = .debts(try reader.field(), hasMore: try reader.field())
         case 50: self = .doubts(try reader.field())
         case 150: self = .otherSlots
         case 240: self = .forwarded(Array(try reader.readRaw(reader.remainingCount)))

@@ -76,16 +76,19 @@ extension Treasury {
         guard let bank = sources.first(where: { $0.isBank && $0.isLive == owner.isLive }) else {
             throw .money(.noBank)
         }
-        guard let account = await replica.plan(of: owner).account(for: amount.currency) else {
+        // A payout that cannot be screened now is screened before it is ordered.
+        await sanctions.screen(owner.merchant)
+        let bare = await shard.payoutRule(of: owner)
+        guard let account = bare.plan.account(for: amount.currency) else {
             throw .money(.noBankAccount)
         }
-        guard !shard.window.holdsPayouts(isLive: owner.isLive) else { throw .money(.inDoubt) }
-        // A payout that cannot be screened now is screened before it is ordered.
-        guard await sanctions.screen(owner.merchant) != .held else { throw .money(.payoutsHeld) }
+        if let stop = bare.stop { throw .money(stop == .restore ? .inDoubt : .payoutsHeld) }
+        let rule = await shard.withFunds(bare)
         let terms = PayoutTerms(
             owner: owner, amount: amount, created: shard.clock.now(isLive: owner.isLive),
             bank: bank.name, destination: account, period: period, description: description)
-        return try await shard.reserves.decidePayout(terms, metadata, random: shard.random).get()
+        return try await shard.reserves
+            .decidePayout(terms, metadata, by: rule, random: shard.random).get()
     }
 
     private func change(
@@ -123,11 +126,16 @@ extension Treasury {
                 guard case .money(.purse(let purse)) = aggregate, purse.owner.isLive == bank.isLive,
                     purse.paidOn != today, !treasury.shard.work.pauses(purse.owner.merchant)
                 else { return }
+                await treasury.inLane {
+                    if await ReserveKeeper(treasury: $0).review(purse.owner, purse.currency) {
+                        $0.wake()
+                    }
+                }
                 let plan = await treasury.replica.plan(of: purse.owner)
                 if plan.schedule != .manual, plan.account(for: purse.currency) == nil {
                     stuck.insert(purse.list)
                 }
-                let visited = treasury.lastVisit(of: purse, by: last)
+                let visited = await treasury.lastVisit(of: purse, by: last)
                 guard plan.schedule.isDue(after: visited, through: today) else { return }
                 await treasury.inLane { await $0.payOut(purse) }
             }
@@ -144,11 +152,13 @@ extension Treasury {
     }
 
     /// The day of the last run, unless that has passed the purse over: a payout whose day fell into
-    /// a pause, or that was set aside, is made up for.
-    private func lastVisit(of purse: Purse, by last: CivilDay) -> CivilDay {
+    /// a pause or a hold, or that was set aside, is made up for.
+    private func lastVisit(of purse: Purse, by last: CivilDay) async -> CivilDay {
         let lead = purse.owner.isLive ? 0 : shard.clock.testLead
         let names = [Work.payouts(of: purse.owner).name, .timers(of: purse.owner.merchant)]
-        guard let released = names.compactMap(shard.work.list.releaseTime).max(),
+        let hold = await replica.account(purse.owner.merchant)?.controls.released
+        let ends = names.map(shard.work.list.releaseTime) + [hold]
+        guard let released = ends.compactMap({ $0 }).max(),
             CivilDay(released.advanced(byMilliseconds: lead)) >= last
         else { return last }
         return purse.paidOn ?? last.advanced(by: -31)
@@ -185,12 +195,48 @@ extension Treasury {
 
     // MARK: The bank
 
+    /// Whether an order for an open payout may be written: asks `PayoutRule` again, and screens the
+    /// merchant. In the lane, where holds commit too.
+    func mayOrder(_ id: PayoutID) async -> Bool {
+        guard let payout = await replica.payout(id), payout.isOpen else { return false }
+        var rule = await shard.payoutRule(of: payout.terms.owner)
+        if payout.state == .pending, rule.stop == nil { rule = await shard.withFunds(rule) }
+        switch rule.verdict(on: payout) {
+        case .order: return await sanctions.allows(payout)
+        case .wait: break
+        case .cancel: await cancelUncovered(payout, rule.plan)
+        }
+        return false
+    }
+
+    /// A scheduled payout is followed by a smaller one, as its next day may be a month away.
+    private func cancelUncovered(_ payout: Payout, _ plan: PayoutPlan) async {
+        let (owner, currency) = (payout.terms.owner, payout.terms.amount.currency)
+        let now = shard.clock.now(isLive: owner.isLive)
+        guard !shard.window.mayHaveSent(payout),
+            case .success(let canceled) = payout.decide(.cancel, at: now),
+            await shard.proposeCertainly([canceled.fact(after: payout)])
+        else { return }
+        await ReserveKeeper(treasury: self).review(owner)
+        if payout.terms.period != nil, plan.schedule != .manual,
+            case .money(.purse(let purse))? = await replica.fetch(
+                .purse(owner, currency, in: group))
+        {
+            await payOut(purse)
+        }
+        wake()
+    }
+
     func sendPayouts() async {
         var unknown: Set<PayoutID> = []
         await forEachOpen(.payout) { treasury, aggregate in
             guard case .record(.money(.payout(let found))) = aggregate else { return }
             guard let bank = treasury.sources.first(where: { $0.name == found.terms.bank }) else {
                 return await treasury.inLane { await $0.reportMissingBank(of: found) }
+            }
+            // A restored cluster takes a pause before it opens, in place of a hold that it has lost.
+            if found.state == .pending, treasury.shard.work.pauses(found.terms.owner.merchant) {
+                return
             }
             await treasury.inLane { await $0.advance(found.id, at: bank) }
             if found.state == .pending, await treasury.shard.holds(.payout(found.id)) { return }
@@ -206,7 +252,7 @@ extension Treasury {
             let now = treasury.loop.now
             if treasury.ordered.isDue(
                 payout.id, at: now, after: Self.patience(isLive: bank.isLive)),
-                await treasury.inLane({ await $0.sanctions.allows(payout) }),
+                await treasury.inLane({ await $0.mayOrder(payout.id) }),
                 await treasury.send(payout.order.bytes, named: "\(payout.id).csv", to: bank)
             {
                 treasury.ordered.tried(payout.id, at: now, hasFailed: true)
@@ -252,9 +298,8 @@ extension Treasury {
         switch payout.state {
         case .pending:
             guard await !cancelIfRedirected(payout), bank.profile == nil,
-                !shard.window.holdsPayouts(isLive: bank.isLive),
                 terms.departure <= CivilDay(now), await !shard.holds(.payout(id)),
-                await sanctions.allows(payout),
+                await mayOrder(id),
                 case .success(let next) = payout.decide(.send, at: now)
             else { return }
             _ = await shard.proposeCertainly([next.fact(after: payout)])

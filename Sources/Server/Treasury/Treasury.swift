@@ -101,6 +101,16 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await sanctions.accountChanged(merchant)
     }
 
+    package func controlsChanged(_ merchant: MerchantID) async {
+        await inLane { treasury in
+            for isLive in [true, false] {
+                let owner = MerchantMode(merchant: merchant, isLive: isLive)
+                await ReserveKeeper(treasury: treasury).review(owner)
+            }
+        }
+        wake()
+    }
+
     package func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async
         -> Bool
     {
@@ -163,6 +173,11 @@ package actor Treasury: AnsweringService, TreasuryRole {
             return .breaks(found)
         case .break(let ask): return await BreakDesk(treasury: self).answer(ask).map { .break($0) }
         case .window(let ask): return await WindowKeeper(treasury: self).answer(ask)
+        case .debts(let isLive, let last):
+            return await DebtDesk(treasury: self).page(isLive: isLive, after: last)
+        case .endDebt(let booking, let isTrial):
+            return await inLane { await DebtDesk(treasury: $0).book(booking, isTrial: isTrial) }
+                .map { .break($0) }
         case .resolve(let id, let given):
             let note = ClearingBreak.resolution(noting: given)
             return await inLane { treasury in
@@ -348,10 +363,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
         else { return }
         let query = AggregateQuery(group: group, kind: .purse, owner: Purse.untoldList, limit: 1)
         while case .money(.purse(let purse))? = await replica.list(query).first {
-            let isTold = await inLane {
-                await $0.shard.proposeCertainly([
-                    .balanceAvailable($0.replica.balance(of: purse.owner))
-                ])
+            let isTold = await inLane { treasury in
+                let keeper = ReserveKeeper(treasury: treasury)
+                let balance = await keeper.reviewedBalance(of: purse.owner)
+                return await treasury.shard.proposeCertainly([.balanceAvailable(balance)])
             }
             guard isTold else { return }
         }

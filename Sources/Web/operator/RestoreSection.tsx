@@ -23,7 +23,7 @@ export function RestoreSection(
 ): JSX.Element | null {
   const { identity, propose } = useContext(ConsoleContext);
   const polled = usePolling(
-    "restore", (signal) => get<{ tasks: Task[] }>("restore", signal), PAUSE_MS);
+    "restore", (signal) => get<{ tasks: Task[]; warning?: string }>("restore", signal), PAUSE_MS);
   const tasks = polled.data?.tasks ?? [];
   const columns: Column<Task>[] = [
     {
@@ -53,6 +53,7 @@ export function RestoreSection(
   ];
   return tasks.length === 0 ? null : (
     <Card title="Open after the restore" lead="Work from the top: a task may end later ones.">
+      {polled.data?.warning && <p><strong>{sentence(polled.data.warning)}</strong></p>}
       <Table label="Restore tasks" columns={columns} rows={tasks} rowKey={(_, place) => place} />
     </Card>
   );

@@ -129,6 +129,7 @@ def test_two_merchants_with_subscriptions_end_with_an_empty_list(disaster: Disas
         original.kill(*original.names)
     code, said = typed(["same", "yesterday", "latest", "off"], *disaster.command)
     assert code == 0 and "both clusters move the same money" in said, said
+    assert said.index("a hold of payouts") < said.index("4/4")
 
     waits = {it["merchant_name"]: it for it in disaster.tasks("renewals")}
     assert waits.keys() == {"Paper", "Gym"}

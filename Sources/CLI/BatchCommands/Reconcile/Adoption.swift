@@ -29,6 +29,7 @@ struct Adoption {
         var dropped: [String] = []
         /// Refunds, payouts and deferred payments that wait for an operator.
         var held: [String] = []
+        let warning = RestoreTasksPage.lostHolds
         var isOpen = false
         var original: OriginalFence.Report?
         /// The sources whose records have yet to pass the window of doubt.
@@ -69,6 +70,7 @@ struct Adoption {
                     "adopted \(payments) payments, \(payouts) payouts, "
                         + "and \(revocationsAndErasures) changes of keys, settings and persons",
                     "idempotency keys are lost from \(keysLostFrom) until \(keysLostUntil)",
+                    warning,
                 ] + DroppedText.lines(dropped) + heldLines + conflictLines + (original?.lines ?? [])
                 + [end])
                 .joined(separator: "\n")

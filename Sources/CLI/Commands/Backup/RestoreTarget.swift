@@ -1,3 +1,4 @@
+import Admin
 import Cluster
 import CommandKit
 import ConfigText
@@ -27,6 +28,8 @@ struct RestoreTarget {
                     + "as of \($0.restoredTo ?? "-")\n"
             }.joined() + """
                 \(dropped.joined(separator: "\n"))
+                \(RestoreTasksPage.lostHolds);
+                \(RestoreTasksPage.pauseRemedy)
 
                 The cluster starts closed: it answers reads, and sends nothing.
                 Once the original has stopped, sunny reconcile --adopt opens it.

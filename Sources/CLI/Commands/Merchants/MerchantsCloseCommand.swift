@@ -14,6 +14,8 @@ struct MerchantsCloseCommand: ParsableCommand {
             payment pages and disables its webhook endpoints. Settlement, chargebacks and \
             scheduled payouts continue. The merchant's data stays until a retention period removes \
             it.
+
+            With --force, payouts are held until an operator lifts the hold: see `sunny controls`.
             """)
 
     @Option(help: "The merchant: acct_… from `sunny merchants list`.")
@@ -27,7 +29,19 @@ struct MerchantsCloseCommand: ParsableCommand {
 
     func run() throws {
         let closed = try node.changeMerchant(.close, ClosingInput(merchant: merchant, force: force))
-        output.tell(closed, "\(closed.id) has been closed since \(closed.closed ?? "")")
+        let isHeld = closed.controls?.contains("hold") == true
+        let hold = """
+
+            Its payouts are held. To see the orders that had begun, and to release the rest:
+              sunny controls show \(closed.id)
+              sunny controls lift \(closed.id) hold --reason TEXT
+            """
+        output.tell(
+            closed,
+            "\(closed.id) has been closed since \(closed.closed ?? "")\(isHeld ? hold : "")",
+            warning: force && !isHeld
+                ? "its payouts are not held: it was closed before, or the cluster's version is too "
+                    + "old for holds. See sunny controls set --help" : nil)
     }
 }
 
@@ -52,6 +66,9 @@ struct MerchantsReopenCommand: ParsableCommand {
 
     func run() throws {
         let open = try node.changeMerchant(.reopen, ClosingInput(merchant: merchant))
-        output.tell(open, "\(open.id) is open; create a new key with sunny keys create")
+        let hold =
+            open.controls?.contains("hold") == true
+            ? "\nIts payouts stay held: see sunny controls show \(open.id)" : ""
+        output.tell(open, "\(open.id) is open; create a new key with sunny keys create\(hold)")
     }
 }

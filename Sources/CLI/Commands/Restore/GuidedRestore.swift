@@ -32,6 +32,7 @@ struct GuidedRestore {
         let dropped: [String]
         let conflicts: [String]
         let tasks: [RestoreTask]
+        let warning = RestoreTasksPage.lostHolds
     }
 
     /// Founders compare their restores and elect leaders within seconds; slow disks take longer.
@@ -175,6 +176,9 @@ struct GuidedRestore {
     }
 
     private func open(_ copy: CopyFolder, _ page: RestorePage, at address: String) throws {
+        output.tellProgress(
+            "warning: \(RestoreTasksPage.lostHolds);\n    \(RestoreTasksPage.pauseRemedy)\n"
+                + "    in a shell with: source \(DemoText.quoted(copy.path + "/env"))")
         if !options.originalIsOff {
             if page.original?.fence == .lasting {
                 output.tellProgress(

@@ -167,6 +167,7 @@ extension RestoreTasksPage {
         guard isRestored else { return "This cluster was not restored." }
         guard !tasks.isEmpty else { return "Nothing is open after the restore." }
         return tasks.map { "\($0.title)\n  \($0.what)\n  to end it: \($0.remedy)\n\n" }.joined()
+            + (warning.map { "warning: \($0)\n\n" } ?? "")
             + "The restore has \(Plural.text(tasks.count, "open task"))."
     }
 }

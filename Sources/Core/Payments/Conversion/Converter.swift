@@ -80,6 +80,13 @@ public final class Converter: Sendable {
         quote(for: payment).map { adding(fees, to: $0) }
     }
 
+    /// The rate at which a new charge would be converted; nil where it is missing or stale.
+    package func freshRate(from source: Currency, to target: Currency) -> ExchangeRate? {
+        guard source != target else { return ExchangeRate(1, over: 1) }
+        guard let found = try? table.rate(from: source, to: target) else { return nil }
+        return isStale(found.oldest) ? nil : found.rate
+    }
+
     /// A schedule's fixed fees in another currency, at any rate that there is; nil without one.
     func fixedFees(_ fees: FeeSchedule, in target: Currency) -> FixedFees? {
         guard let source = fees.currency else { return nil }

@@ -22,7 +22,7 @@ public struct ExchangeRate: Hashable, Sendable {
         self.denominator = denominator / divisor
     }
 
-    var inverse: ExchangeRate { ExchangeRate(denominator, over: numerator)! }
+    package var inverse: ExchangeRate { ExchangeRate(denominator, over: numerator)! }
 
     /// The amount in `currency`, rounded half to even on its step.
     public func convert(_ amount: Int64, to currency: Currency) -> Int64 {

@@ -48,6 +48,15 @@ public struct Adjustment: Hashable, Sendable {
 
     public var isVoid: Bool { amount.minorUnits == 0 }
 
+    /// The only subject of a merchant's debt that is repaid to the bank, or written off to losses.
+    public static var debtSubject: String { "merchant debt" }
+
+    public var endsDebt: Bool { subjects == [Self.debtSubject] }
+
+    /// Whether it releases a merchant's reserve, or adds to it by a negative amount. It has no
+    /// link then.
+    public var isReserve: Bool { from == .merchantReserve }
+
     /// The sum that `to` gains.
     public var credited: Money { converted ?? amount }
 
@@ -87,7 +96,7 @@ extension Adjustment: BinaryCodable {
         payment = try reader.field()
         undone = try reader.field()
         guard max(amount.minorUnits.magnitude, credited.minorUnits.magnitude) <= Self.amountMax,
-            !from.belongsToMerchant
+            !from.belongsToMerchant || isReserve && to == .merchantAvailable && converted == nil
         else { throw .invalid(what: "adjustment", offset: start) }
     }
 }

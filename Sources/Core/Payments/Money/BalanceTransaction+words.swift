@@ -21,6 +21,8 @@ extension BalanceTransaction {
             } else {
                 ("payout_failure", "payout_reversal")
             }
+        case .batchLine where entry.movesReserve:
+            (entry.merchantNet < 0 ? "reserve_hold" : "reserve_release", "risk_reserved_funds")
         case .settlement, .batchLine: ("adjustment", "other_adjustment")
         case .disputeLost: preconditionFailure("\(id) changes no balance")
         }
@@ -35,10 +37,14 @@ extension BalanceTransaction {
         switch (source, entry.cause) {
         case (_, .disputeCorrected): "Correction: \(sourceID ?? "") had taken too little"
         case (_, .settlement): "Exchange difference: \(sourceID ?? "") at the processor's rate"
-        case (_, .payout(.held)): "Held back for pending refunds"
-        case (_, .payout(.released)): "Left in the balance for pending refunds"
+        case (_, .payout(.held)): "Held back for a later payout"
+        case (_, .payout(.released)): "Left in the balance by a payout"
+        case (_, .batchLine) where entry.movesReserve:
+            entry.merchantNet < 0 ? "Added to the reserve" : "Released from the reserve"
         case (.payment(let payment), _): payment.terms.description
         case (.payout(let payout), _): payout.terms.description
+        case (.adjustment(let adjustment), _) where adjustment.endsDebt:
+            adjustment.from == .bank ? "Negative balance repaid" : "Negative balance written off"
         case (.adjustment(let adjustment), _):
             "Adjustment by the gateway" + (adjustment.payment.map { " for \($0)" } ?? "")
         }

@@ -13,7 +13,9 @@ public import Primitives
 //   revokeKey a valid key       it ends now
 //   assign    the account       another identity at one link, or none
 //   exempt    the account       one exempt field more, or one less
-//   close     the account       a closed one: its keys end now, and it takes no new ones
+//   control   the account       one control set, or lifted
+//   close     the account       a closed one: its keys end now, and it takes no new ones;
+//                               by force, its payouts are held too
 //   reopen    the account       an open one, which remembers the time
 //   adopt     no account        an account that follows the nodes' files
 //   adopt     one that follows  the files' settings, and their keys in place of those before
@@ -72,6 +74,10 @@ public enum AccountCommand: Hashable, Sendable {
     case reopen
     /// Needs `ClusterFeature.textExemptions`.
     case exempt(ExemptField, isExempt: Bool)
+    /// This and the next case need `ClusterFeature.merchantControls`.
+    case control(ControlChange)
+    /// A creation without keys, under the operators' default controls.
+    case createUnder([Control], AccountSettings)
 }
 
 /// A merchant as its shard stores it.
@@ -93,6 +99,12 @@ public struct Account: Hashable, Sendable {
     public private(set) var identities: [IdentityAssignment] = []
     /// In these the guard against card numbers refuses only the request's own card.
     public private(set) var exemptFields: [ExemptField] = []
+    public private(set) var controls: MerchantControls {
+        get { boxedControls?.value ?? MerchantControls() }
+        set { boxedControls = newValue == MerchantControls() ? nil : Box(newValue) }
+    }
+    /// Nil for most merchants, whose payments then copy nothing.
+    private var boxedControls: Box<MerchantControls>?
     /// Nil while it is open.
     public private(set) var closed: Timestamp?
     /// Its last reopening by the clock of each mode. From version 23 of the cluster on.
@@ -121,6 +133,13 @@ public struct Account: Hashable, Sendable {
         identities.first { $0.link == link }?.identity
     }
 
+    /// The same version, whose new hold names the orders that it came too late for.
+    public func naming(_ begun: BegunOrders) -> Account {
+        var next = self
+        next.controls.begun = begun
+        return next
+    }
+
     /// The account after a command.
     /// - Parameter testLead: the milliseconds by which test mode is ahead of `now`.
     public static func decide(
@@ -137,7 +156,14 @@ public struct Account: Hashable, Sendable {
             switch command {
             case .create(let given, let drafts): (settings, keys, follows) = (given, drafts, false)
             case .adopt(let given, let drafts): (settings, keys, follows) = (given, drafts, true)
-            case .update, .addKey, .rollKey, .revokeKey, .assign, .close, .reopen, .exempt:
+            case .createUnder(let defaults, let given):
+                var created = Account(id: id, created: now, settings: given, followsFiles: false)
+                created.controls = defaults.reduce(MerchantControls()) {
+                    $0.applying(.set($1.terms, reason: $1.reason), at: now, by: $1.maker)
+                }
+                return .success(created)
+            case .update, .addKey, .rollKey, .revokeKey, .assign, .close, .reopen, .exempt,
+                .control:
                 return .failure(.missing)
             }
             var created = Account(id: id, created: now, settings: settings, followsFiles: follows)
@@ -154,7 +180,10 @@ public struct Account: Hashable, Sendable {
                 && key.ends.map { $0.advanced(byMilliseconds: endedKeysKept) < now } ?? false
         }
         switch command {
-        case .create: return .failure(.exists)
+        case .create, .createUnder: return .failure(.exists)
+        case .control(let change):
+            next.controls = account.controls.applying(change, at: now, by: maker)
+            guard next.controls != account.controls else { return .success(account) }
         case .update(let settings):
             next.settings = settings
             next.followsFiles = false
@@ -185,9 +214,14 @@ public struct Account: Hashable, Sendable {
             guard next.exemptFields.count <= ExemptField.countMax else {
                 return .failure(.tooManyExemptFields)
             }
-        case .close:
+        case .close(let isForced):
             guard account.closed == nil else { return .success(account) }
             next.closed = now
+            // An earlier hold keeps its reason and its terms.
+            if isForced, cluster.supports(.merchantControls), !account.controls.holdsPayouts {
+                let hold = ControlChange.set(.hold(limitsRefunds: false), reason: "closed by force")
+                next.controls = account.controls.applying(hold, at: now, by: maker)
+            }
             for key in account.keys { _ = next.end(key.number, now, now) }
         case .reopen:
             guard account.closed != nil else { return .success(account) }
@@ -310,6 +344,8 @@ extension AccountCommand: BinaryCodable {
         case .close(let isForced): writer.fields(7, isForced)
         case .reopen: writer.fields(8)
         case .exempt(let field, let isExempt): writer.fields(9, field, isExempt)
+        case .control(let change): writer.fields(10, change)
+        case .createUnder(let defaults, let settings): writer.fields(11, defaults, settings)
         }
     }
 
@@ -329,6 +365,8 @@ extension AccountCommand: BinaryCodable {
         case 7: self = .close(isForced: try reader.field())
         case 8: self = .reopen
         case 9: self = .exempt(try reader.field(), isExempt: try reader.field())
+        case 10: self = .control(try reader.field())
+        case 11: self = .createUnder(try reader.field(), try reader.field())
         default: throw .invalid(what: "account command", offset: start)
         }
     }
@@ -338,16 +376,18 @@ extension Account: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, created, version, settings)
         // Bit 1 says that the identities follow, bit 2 the time of its closing, bit 3 the times of
-        // its reopening, and bit 4 the exempt fields.
+        // its reopening, bit 4 the exempt fields, and bit 5 the controls.
         var flags: UInt8 = (followsFiles ? 1 : 0) | (identities.isEmpty ? 0 : 2)
         if closed != nil { flags |= 4 }
         if reopened != nil { flags |= 8 }
         if !exemptFields.isEmpty { flags |= 16 }
+        if boxedControls != nil { flags |= 32 }
         writer.fields(keys, UInt64(lastKeyNumber), flags)
         if !identities.isEmpty { writer.fields(identities) }
         if let closed { writer.fields(closed) }
         if let reopened { writer.fields(reopened.live, reopened.test) }
         if !exemptFields.isEmpty { writer.fields(exemptFields) }
+        if boxedControls != nil { writer.fields(controls) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -359,7 +399,7 @@ extension Account: BinaryCodable {
         lastKeyNumber = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
-        guard flags < 32 else { throw .invalid(what: "account", offset: start) }
+        guard flags < 64 else { throw .invalid(what: "account", offset: start) }
         followsFiles = flags & 1 != 0
         if flags & 2 != 0 { identities = try reader.field() }
         if flags & 4 != 0 { closed = try reader.field(Timestamp.self) }
@@ -367,7 +407,9 @@ extension Account: BinaryCodable {
             reopened = Reopening(live: try reader.field(), test: try reader.field())
         }
         if flags & 16 != 0 { exemptFields = try reader.field() }
-        guard identities.isEmpty == (flags & 2 == 0), exemptFields.isEmpty == (flags & 16 == 0)
+        if flags & 32 != 0 { controls = try reader.field() }
+        guard identities.isEmpty == (flags & 2 == 0), exemptFields.isEmpty == (flags & 16 == 0),
+            (boxedControls == nil) == (flags & 32 == 0)
         else {
             throw .invalid(what: "account", offset: start)
         }
@@ -398,6 +440,6 @@ extension Account: StoredRecord {
             "city": profile.city, "postal_code": profile.postalCode, "state": profile.state,
             "tax_id": profile.taxID,
         ]
-        return texts.with("name", names)
+        return texts.with("name", names).with("reason", controls.all.map { $0.reason })
     }
 }

@@ -11,6 +11,16 @@ import Treasury
 package struct RestoreTasksPage: Codable, Sendable {
     package private(set) var isRestored = false
     package private(set) var tasks: [RestoreTask] = []
+    /// `lostHolds` until payouts have resumed. It is no task, as Sunny cannot tell when it is done.
+    package private(set) var warning: String?
+
+    package static let lostHolds =
+        "a hold of payouts or another control from the original's last moments may be lost: "
+        + "the cluster has only those that were archived"
+    /// A closed cluster takes no hold, but a pause.
+    package static let pauseRemedy =
+        "payouts may resume at the opening. To keep a merchant's back until you can hold them "
+        + "again, first run sunny work pause --merchant ID"
 
     /// Nil while a shard does not answer, as a shorter list would look like progress.
     init?(_ node: Node, _ configuration: NodeConfiguration) async {
@@ -18,7 +28,7 @@ package struct RestoreTasksPage: Codable, Sendable {
         isRestored = restore.restoredTo != nil
         guard isRestored else { return }
         guard restore.closedShards.isEmpty else {
-            tasks = [.closed]
+            (tasks, warning) = ([.closed], "\(Self.lostHolds); \(Self.pauseRemedy)")
             return
         }
         // The breaks come last, as windows and the matching end by opening them.
@@ -26,6 +36,9 @@ package struct RestoreTasksPage: Codable, Sendable {
             let answers = try? await MoneyOperations(node).ask(.breaks(areOpen: true))
         else { return nil }
         var found = (restore.doubts ?? []).compactMap { RestoreTask($0) }
+        if !found.isEmpty {
+            warning = "\(Self.lostHolds). Set it again now: payouts resume when the windows close"
+        }
         found += waits.map { RestoreTask($0) } + held.map { RestoreTask(held: $0) }
         var isCut = false
         for case .breaks(let breaks) in answers {

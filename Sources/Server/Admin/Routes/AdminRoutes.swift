@@ -15,7 +15,7 @@ package enum AdminRoutes {
         ExemptionInput.self,
         ClosingInput.self, TeamInput.self, OAuthInput.self,
         VaultKeyInput.self, ErasureInput.self, BackupInput.self, AdoptionInput.self,
-        DoubtInput.self, RenewalWaitInput.self,
+        DoubtInput.self, RenewalWaitInput.self, DebtInput.self,
         ClockInput.self, BreakInput.self, SkipInput.self, PayoutPlanInput.self,
         PeriodInput.self, HoldInput.self, HitInput.self, AssessmentInput.self, TotalsInput.self,
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,
@@ -41,6 +41,7 @@ package enum AdminRoutes {
         .page("chart", .closed) { await ChartAnswers.page($0.console, $1) },
         .page("cluster", .open) { host, _ in JSON.page(await ClusterPage(host.served)) },
         .page("credentials", .open) { host, _ in JSON.line(await CredentialsPage(host.node)) },
+        .page("debts", .closed) { await DebtsPage($0.node, $1).map(JSON.line) },
         .page("edges", .open) { host, _ in JSON.line(await EdgesPage(host.node)) },
         .page("features", .open) { JSON.line(await FeaturesPage($0.node, $1)) },
         .page("filings", .closed) { await FilingsPage($0.node, $1).map(JSON.line) },
@@ -128,9 +129,10 @@ package enum AdminRoutes {
         PeerPage("traps", .open) { host, _ in Array(host.trapTexts.utf8) },
     ]
 
-    /// The plan of an action on a break names its merchant and amount.
+    /// The plan of an action on a break or a debt names its merchant and amount.
     private static let planAccess = AdminPage.Access { parameters, signsReads in
-        signsReads && parameters["change"]?.hasPrefix("settlement/") == true
+        signsReads
+            && ["settlement/", "debts/"].contains { parameters["change"]?.hasPrefix($0) == true }
     }
 
     private static let peerAccess = AdminPage.Access { parameters, signsReads in

@@ -5,7 +5,7 @@ import Records
 import StateStore
 
 /// The closing of a merchant. Its money goes on afterwards, as a chargeback may come months later,
-/// so that a payment which races with the closing is settled and paid out too.
+/// so that a payment which races with the closing is settled too. Only force holds its payouts.
 struct Closing {
     let replica: Replica<GatewayMachine>
     let merchant: MerchantID

@@ -49,6 +49,9 @@ public struct Purse: Hashable, Sendable {
     package var period = 0
     /// The day of the last scheduled payout.
     package var paidOn: CivilDay?
+    /// Empty without a rolling reserve or a delay, and so before version 26.
+    var sales = KeptSales()
+    /// Whether money is available or reserved.
     var hasFunds = false
     /// Whether `balance.available` is due.
     var isUntold = false
@@ -73,7 +76,7 @@ public struct Submission: Hashable, Sendable {
 }
 
 extension AggregateKey {
-    static func purse(_ owner: MerchantMode, _ currency: Currency, in group: GroupID)
+    package static func purse(_ owner: MerchantMode, _ currency: Currency, in group: GroupID)
         -> AggregateKey
     {
         AggregateKey(group: group, kind: .purse, name: "\(owner):\(currency.code)")
@@ -194,8 +197,12 @@ extension TransactionLine: BinaryCodable {
 }
 
 extension Purse: BinaryCodable {
+    /// Stands before the flags, with `sales`.
+    private static let salesTag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(owner, currency, period, paidOn)
+        if !sales.isEmpty { writer.fields(Self.salesTag, sales) }
         writer.fields(hasFunds, isUntold)
     }
 
@@ -204,6 +211,7 @@ extension Purse: BinaryCodable {
         currency = try reader.field()
         period = try reader.field()
         paidOn = try reader.field()
+        if try reader.readTag(Self.salesTag) { sales = try reader.field() }
         hasFunds = try reader.field()
         isUntold = try reader.field()
     }

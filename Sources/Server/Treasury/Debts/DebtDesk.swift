@@ -1,0 +1,97 @@
+import Clearing
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import Records
+import StateStore
+
+/// Lists the debts of a shard's merchants, and books their ends.
+struct DebtDesk {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+
+    /// The debts and transactions that fill a page, so that it stays far within an ask's deadline.
+    private static let readCountMax = 2000
+
+    /// The next debts in the order of their names.
+    func page(isLive: Bool, after last: String) async -> ClearingAnswer? {
+        let today = CivilDay(shard.clock.now(isLive: isLive))
+        var portions = replica.keyedPortions(.books) { keys, rows in
+            zip(keys, rows).compactMap { key, row -> Debt? in
+                let owed = LedgerBalances(row).debt
+                guard owed > 0, case let parts = key.id.split(separator: ":"), parts.count == 3,
+                    let merchant = MerchantID(String(parts[0])),
+                    let currency = Currency(code: String(parts[1])), (parts[2] == "live") == isLive
+                else { return nil }
+                return Debt(
+                    owner: MerchantMode(merchant: merchant, isLive: isLive),
+                    amount: Money(minorUnits: owed, currency: currency), since: today, today: today)
+            }
+        }
+        var all: [(name: String, debt: Debt)] = []
+        while let portion = await portions.next() { all += portion.map { ($0.name, $0) } }
+        all = all.filter { $0.name > last }.sorted { $0.name < $1.name }
+        var (page, readCount) = ([Debt](), 0)
+        for var debt in all.map(\.debt) where readCount < Self.readCountMax {
+            readCount += await 1 + date(&debt)
+            page.append(debt)
+        }
+        // The scan of a node that stops ends early.
+        return shard.hasEnded ? nil : .debts(page, hasMore: page.count < all.count)
+    }
+
+    /// Takes back the transactions since the last scheduled payout, the newest first, until the
+    /// settled balance is not negative. Returns the number that it has read.
+    private func date(_ debt: inout Debt) async -> Int {
+        let (owner, currency, group) = (debt.owner, debt.amount.currency, replica.group)
+        let books = LedgerBalances(await replica.fetch(.books(owner, currency, in: group)))
+        var owed = books[.merchantAvailable] + books[.merchantReserve]
+        guard owed > 0,
+            case .money(.purse(let purse))? = await replica.fetch(
+                .purse(owner, currency, in: group))
+        else { return 0 }
+        let query = AggregateQuery(
+            group: group, kind: .share, owner: purse.list, limit: AggregateQuery.limitMax)
+        var readCount = 0
+        for case .money(.share(let line)) in await replica.list(query) where owed > 0 {
+            guard let entry = await replica.transaction(line.id)?.entry else { break }
+            owed -= entry.sum(of: .merchantPending) + entry.sum(of: .merchantAvailable)
+            owed -= entry.sum(of: .merchantReserve)
+            debt.since = min(debt.since, CivilDay(line.created))
+            readCount += 1
+        }
+        debt.mayBeOlder = owed > 0
+        return readCount
+    }
+
+    /// In the lane. Nil when the booking was not committed.
+    func book(_ booking: DebtBooking, isTrial: Bool) async -> BreakAnswer? {
+        let (owner, currency) = (booking.owner, booking.amount.currency)
+        guard shard.holds(owner.merchant.stem.slot) else { return .noSuchBreak }
+        let books = LedgerBalances(await replica.fetch(.books(owner, currency, in: replica.group)))
+        let verb = booking.isRepaid ? "repaid" : "written off"
+        let stem = owner.stem(of: "debt:\(verb):\(currency.code):\(booking.note)")
+        if let known: Adjustment = await replica.stored(stem) {
+            let text =
+                "\(known.amount.formatted) were booked as \(verb) with this note on "
+                + "\(CivilDay(known.created)): a further booking needs another note"
+            return known.amount == booking.amount ? .done(text) : .refused(text)
+        }
+        if let reason = booking.refusal(in: books) { return .refused(reason) }
+        if !isTrial {
+            let bank = treasury.sources.first { $0.isBank && $0.isLive == owner.isLive }
+            let adjustment = booking.adjustment(
+                stem, bank: bank?.name ?? "", at: shard.clock.now(isLive: owner.isLive))
+            shard.host.noteInUse(.merchantDebts)
+            let fact = ShardEvent.recordChanged(.money(.adjustment(adjustment)), told: nil)
+            guard await shard.proposeCertainly([fact]) else { return nil }
+            await treasury.wake()
+        }
+        let rest = Money(minorUnits: books.debt - booking.amount.minorUnits, currency: currency)
+        return .done(
+            "\(booking.amount.formatted) are booked as \(verb), and \(owner.merchant) owes "
+                + rest.formatted)
+    }
+}
