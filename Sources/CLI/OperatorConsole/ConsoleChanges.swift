@@ -16,7 +16,7 @@ final class ConsoleChanges: Sendable {
     /// All that the page can have signed.
     struct Change: Decodable, Sendable {
         enum Kind: String, Decodable {
-            case drain, undrain, transfer, split, lift, rollback, skip
+            case drain, undrain, transfer, split, lift, rollback, skip, form
             case endBreak = "end_break"
             case setSchedule = "set_schedule"
             case revokeKey = "revoke_key"
@@ -49,6 +49,14 @@ final class ConsoleChanges: Sendable {
         let payment: String?
         let amount: Int64?
         let currency: String?
+        /// Of a form: one of `formPaths`, and the parameters of that route.
+        let path: String?
+        let fields: [String: String]?
+
+        private static let formPaths = [
+            "merchants/create", "merchants/price", "controls/set", "controls/lift",
+            "controls/set-default", "controls/lift-default", "debts/repaid", "debts/write-off",
+        ]
 
         /// Nil when a part is missing.
         fileprivate var target: AdminTarget? {
@@ -90,6 +98,9 @@ final class ConsoleChanges: Sendable {
             case .resumeRenewals:
                 guard let merchant, let note else { return nil }
                 return AdminTarget(.resume, RenewalWaitInput(merchant: merchant, note: note))
+            case .form:
+                guard let path, let fields, Self.formPaths.contains(path) else { return nil }
+                return AdminTarget(path: path, fields: fields)
             case .rollback: return AdminTarget(.rollback, ReleaseInput())
             case .lift: return address.map { AdminTarget(.lift, BanInput(address: $0)) }
             case .liftStops:

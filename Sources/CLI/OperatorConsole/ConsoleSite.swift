@@ -246,11 +246,11 @@ struct ConsoleSite: Sendable {
     /// Each is the node's admin page of the same name.
     private static let merchantPages = [
         "/api/merchant-list", "/api/payout-list", "/api/payout-overview", "/api/payout-plan",
-        "/api/card-files",
+        "/api/card-files", "/api/exposure", "/api/controls", "/api/debts", "/api/fee-statement",
     ]
 
     private func merchantPage(_ request: LocalSite.Request) throws -> [UInt8] {
-        let names = ["search", "after", "merchant", "mode", "only"]
+        let names = ["search", "after", "merchant", "mode", "only", "month"]
         let query = PercentCoding.query(names.map { ($0, request.parameters[$0]) })
         return try adminPage("\(request.path.dropFirst("/api/".count))", query: query)
     }

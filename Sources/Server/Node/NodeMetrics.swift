@@ -161,6 +161,7 @@ package actor NodeMetrics: NodePart {
             "Use of the fullest terminal pool among the shards led here.",
             by: "link", backlog.terminalPercents)
         reportBilling(found, backlog)
+        reportMerchants(found, backlog)
         await reportSearches(found)
         await reportBackups(found, archiveLag: backlog.archiveLag)
     }
@@ -177,6 +178,17 @@ package actor NodeMetrics: NodePart {
             "sunny_invoices_refused",
             "Invoices whose attempt the gateway or a processor account has refused, at the leader.",
             backlog.refusedInvoiceCount)
+    }
+
+    private func reportMerchants(_ found: MetricRegistry, _ backlog: GatewayBacklog) {
+        found.report(
+            "sunny_merchants_high_dispute_rate",
+            "Merchants with a high dispute rate and no payout hold, at the leader.",
+            by: "mode", backlog.disputeRateCounts)
+        found.report(
+            "sunny_merchants_volume_jump",
+            "Merchants with a jump in volume and no payout hold, at the leader.",
+            by: "mode", backlog.volumeJumpCounts)
     }
 
     private func reportSearches(_ found: MetricRegistry) async {

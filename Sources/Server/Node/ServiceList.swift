@@ -55,6 +55,7 @@ struct ServiceList: ServiceSource {
             RenewalWaitService(shard),
             LakeService(shard),
             FilingService(shard),
+            ExposureService(shard),
             ModelService(shard),
             PackService(shard),
             SplitService(shard),

@@ -19,7 +19,7 @@ struct MerchantsCommand: ParsableCommand {
         subcommands: [
             MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
             MerchantsUpdateCommand.self, MerchantsAssignCommand.self, MerchantsExemptCommand.self,
-            MerchantsCloseCommand.self, MerchantsReopenCommand.self,
+            MerchantsCloseCommand.self, MerchantsReopenCommand.self, MerchantsExposureCommand.self,
         ])
 }
 

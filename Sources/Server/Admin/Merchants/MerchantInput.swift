@@ -1,5 +1,5 @@
 import MerchantAPI
-import Node
+package import Node
 import Payments
 import Primitives
 import Records
@@ -40,6 +40,18 @@ package struct MerchantInput: AdminInput, Equatable {
             throw AdminError(404, "no shard is in \(jurisdiction ?? "")")
         }
         return try await AccountChange(new: id, call).commit(.create(settings, keys: []))
+    }
+
+    package func plan(_ action: Action, on node: Node) async -> PlanPage? {
+        guard action == .create else { return nil }
+        let version = await node.clusterStatus(ofShards: []).topology.version
+        do throws(AdminError) {
+            guard name != nil else { throw .wrong("name") }
+            let usual = AccountSettings(name: "", fees: node.usualFees)
+            _ = try applied(to: usual, isNew: true, in: version)
+        } catch { return PlanPage(refusal: error.text) }
+        let hasShard = await MerchantAccounts(node).newMerchant(in: jurisdiction) != nil
+        return PlanPage(refusal: hasShard ? nil : "no shard is in \(jurisdiction ?? "")")
     }
 
     /// Fixed fees keep their currency until one of them is set again.

@@ -13,6 +13,14 @@ package struct AdminTarget: Sendable {
         }
     }
 
+    /// Nil for an unknown path, or for a field that its input does not read.
+    package init?(path: String, fields: [String: String]) {
+        guard let names = AdminRoutes.changes.first(where: { $0.path == path })?.fields,
+            fields.keys.allSatisfy(names.contains)
+        else { return nil }
+        (self.path, parameters) = (path, names.map { ($0, fields[$0]) })
+    }
+
     /// The text that an operator signs.
     package var text: String {
         let query = PercentCoding.query(parameters)

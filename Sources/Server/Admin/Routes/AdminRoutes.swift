@@ -43,6 +43,7 @@ package enum AdminRoutes {
         .page("credentials", .open) { host, _ in JSON.line(await CredentialsPage(host.node)) },
         .page("debts", .closed) { await DebtsPage($0.node, $1).map(JSON.line) },
         .page("edges", .open) { host, _ in JSON.line(await EdgesPage(host.node)) },
+        .page("exposure", .closed) { await ExposurePage($0.node, $1).map(JSON.line) },
         .page("features", .open) { JSON.line(await FeaturesPage($0.node, $1)) },
         .page("filings", .closed) { await FilingsPage($0.node, $1).map(JSON.line) },
         .page("firewall", .open) { await FirewallPage.json($0.node, $1) },

@@ -73,8 +73,17 @@ public struct Turnover: Hashable, Sendable {
 }
 
 extension ShardEvent {
+    /// Nil for an entry that changes no totals.
+    static func totalsMark(of events: [ShardEvent], in version: ClusterVersion) -> ShardEvent? {
+        let withTurnover = version.supports(.turnover)
+        guard version.supports(.hourlyTotals),
+            events.contains(where: { withTurnover ? $0.changesTurnover : $0.isCounted })
+        else { return nil }
+        return .countsInTotals(withTurnover: withTurnover)
+    }
+
     /// Whether it may change a merchant's turnover. True wherever `isCounted` is.
-    var changesTurnover: Bool {
+    private var changesTurnover: Bool {
         guard case .payment(_, _, let events) = self else { return false }
         return events.contains { event in
             switch event {

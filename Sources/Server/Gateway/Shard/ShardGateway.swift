@@ -332,12 +332,7 @@ package actor ShardGateway: LoopActor {
         kept.reserveCapacity(events.count + 4)
         if version.supports(.events) { kept.append(.eventsKept) }
         if version.supports(.testClock) { kept.append(.testClock(lead: clock.testLead)) }
-        let withTurnover = version.supports(.turnover)
-        if version.supports(.hourlyTotals),
-            events.contains(where: { withTurnover ? $0.changesTurnover : $0.isCounted })
-        {
-            kept.append(.countsInTotals(withTurnover: withTurnover))
-        }
+        if let mark = ShardEvent.totalsMark(of: events, in: version) { kept.append(mark) }
         kept += events
         if version.supports(.furtherEvents), events.contains(where: { $0.isToldInTwoWays }) {
             kept.append(.allChangesTold)
