@@ -44,7 +44,8 @@ extension RootCommand {
                 "Money",
                 [
                     LinksCommand.self, BatchCommand.routing, BatchCommand.ranges,
-                    SettlementCommand.self, PayoutsCommand.self, DebtsCommand.self,
+                    SettlementCommand.self, PayoutsCommand.self, ControlsCommand.self,
+                    DebtsCommand.self,
                     BatchCommand.reconcile,
                     BatchCommand.rates, BatchCommand.lake, BatchCommand.totals,
                 ]

@@ -239,6 +239,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case merchantDebts
     /// Operators' controls over merchants, and debts that hold back payouts.
     case merchantControls
+    /// Prices by payment method and card origin, and the report of fees.
+    case methodPrices
     /// Merchants' sales, refunds and disputes by day, and their ranking by exposure.
     case turnover
 
@@ -281,7 +283,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .leanPayments: .twentyFifth
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
             .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
-            .restoreNotices, .merchantDebts, .merchantControls, .turnover:
+            .restoreNotices, .merchantDebts, .merchantControls, .methodPrices, .turnover:
             .twentySixth
         }
     }

@@ -48,6 +48,21 @@ package struct MerchantsPage: Codable, Sendable {
         package let isInUse: Bool
     }
 
+    package struct Price: Codable, Sendable {
+        let method: String
+        let origin: String?
+        package let basisPoints: Int64
+        package let fixedMinorUnits: Int64
+
+        /// Such as `domestic card`.
+        package var subject: String { origin.map { "\($0) \(method)" } ?? method }
+
+        fileprivate init(_ price: MethodPrice) {
+            (method, origin) = (price.method.name, price.origin?.name)
+            (basisPoints, fixedMinorUnits) = (price.basisPoints, price.fixedMinorUnits)
+        }
+    }
+
     package struct Merchant: Codable, Sendable {
         package let id: String
         package let name: String
@@ -78,8 +93,11 @@ package struct MerchantsPage: Codable, Sendable {
         package let address: Address?
         package let taxId: String?
         package let identities: [Identity]?
+        package let prices: [Price]?
         /// From the guard against card numbers.
         package let exemptFields: [String]?
+        /// Their names; `/admin/controls` has their terms and reasons.
+        package let controls: [String]?
         /// Other charges are converted to the first.
         package let settlementCurrencies: [String]?
         package let conversionBasisPoints: Int64?
@@ -113,6 +131,9 @@ extension MerchantsPage.Merchant {
         let names = Set(links.keys).union(account.identities.map(\.link)).sorted()
         identities = names.isEmpty ? nil : names.map { .init(of: account, at: $0, links[$0]) }
         exemptFields = account.exemptFields.isEmpty ? nil : account.exemptFields.map(\.name)
+        prices = account.settings.prices.isEmpty ? nil : account.settings.prices.map { .init($0) }
+        let kinds = account.controls.all.map(\.terms.kind.rawValue)
+        controls = kinds.isEmpty ? nil : kinds
         id = "\(account.id)"
         name = account.settings.name
         created = CivilText.text(account.created)

@@ -135,7 +135,7 @@ extension RecordKind {
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
-            .cardFileBook,
+            .cardFileBook, .controlDefaults,
             .assessmentBook, .balance, .chartBook, .sanctionsCase, .flagBook, .adjustment,
             .methodConfiguration, .offlineSettings, .firewallBook, .storedCard, .cardRelease:
             nil

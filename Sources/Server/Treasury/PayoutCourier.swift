@@ -60,7 +60,7 @@ struct PayoutCourier {
         guard shard.host.clusterVersion.supports(.singleDelivery) else {
             return await hold("ISO 20022 needs version 11 of the cluster; upgrade all nodes")
         }
-        guard await inLane({ await treasury.sanctions.allows(payout) }) else { return }
+        guard await inLane({ await treasury.mayOrder(id) }) else { return }
         let transfer: CreditTransfer
         do {
             transfer = try CreditTransfer(
@@ -85,7 +85,7 @@ struct PayoutCourier {
         else { return await hold("the bank's folder cannot be written; the log says why") }
         // Nil for a payout that was held meanwhile.
         let isBegun: Bool? = await inLane {
-            await treasury.sanctions.allows(payout) ? begin(due, at: now) : nil
+            await treasury.mayOrder(id) ? begin(due, at: now) : nil
         }
         guard isBegun == true else {
             // A restore would otherwise adopt a payout that was canceled or held.

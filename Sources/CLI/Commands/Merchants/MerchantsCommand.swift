@@ -19,6 +19,7 @@ struct MerchantsCommand: ParsableCommand {
         subcommands: [
             MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
             MerchantsUpdateCommand.self, MerchantsAssignCommand.self, MerchantsExemptCommand.self,
+            MerchantsPriceCommand.self, MerchantsStatementCommand.self,
             MerchantsCloseCommand.self, MerchantsReopenCommand.self, MerchantsExposureCommand.self,
         ])
 }
@@ -257,7 +258,8 @@ enum MerchantText {
         return """
             \(merchant.id)  \(merchant.name)\(statementNote(merchant.name))\(profile(merchant))
             fee \(fee(merchant)), for a dispute \(merchant.disputeMinorUnits), in minor units of \
-            \(merchant.feeCurrency ?? "the charge's currency")\(settlement(merchant))
+            \(merchant.feeCurrency ?? "the charge's currency")\(prices(merchant))\
+            \(settlement(merchant))
             balance limit: test \(merchant.testBalanceLimit), live \(merchant.liveBalanceLimit)
             declines an hour: of a card \(text(merchant.cardDeclines)), of an address \
             \(text(merchant.addressDeclines)); requests a second: \(text(merchant.keyRequests))\
@@ -269,9 +271,14 @@ enum MerchantText {
 
     private static func profile(_ merchant: MerchantsPage.Merchant) -> String {
         let place = [merchant.address?.text, merchant.country].compactMap { $0 }
-        return (place.isEmpty ? "" : "\n" + place.joined(separator: ", "))
+        let controls = merchant.controls.map {
+            "\ncontrols: \($0.joined(separator: ", ")); see sunny controls show"
+        }
+        let text: String =
+            (place.isEmpty ? "" : "\n" + place.joined(separator: ", "))
             + (merchant.taxId.map { "\ntax id \($0)" } ?? "")
             + (merchant.closed.map { "\nclosed since \($0)" } ?? "")
+        return text + (controls ?? "")
     }
 
     private static func exemptions(_ merchant: MerchantsPage.Merchant) -> String {
@@ -312,6 +319,12 @@ enum MerchantText {
 
     private static func fee(_ merchant: MerchantsPage.Merchant) -> String {
         "\(percent(merchant.basisPoints)) + \(merchant.fixedMinorUnits)"
+    }
+
+    private static func prices(_ merchant: MerchantsPage.Merchant) -> String {
+        (merchant.prices ?? []).map {
+            "\nfee for \($0.subject): \(percent($0.basisPoints)) + \($0.fixedMinorUnits)"
+        }.joined()
     }
 
     private static func settlement(_ merchant: MerchantsPage.Merchant) -> String {

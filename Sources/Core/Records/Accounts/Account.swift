@@ -36,12 +36,16 @@ public struct AccountSettings: Hashable, Sendable {
     public var profile: MerchantProfile
     /// Nil where each charge is settled in its own currency. From version 12 on.
     public var settlement: SettlementTerms?
+    /// They take the place of `fees` for their methods.
+    public var prices: [MethodPrice]
 
     public init(
         name: String, fees: FeeSchedule, testBalanceLimit: BalanceLimit? = nil,
         liveBalanceLimit: BalanceLimit? = nil, limits: TrafficLimits = TrafficLimits(),
-        profile: MerchantProfile = MerchantProfile(), settlement: SettlementTerms? = nil
+        profile: MerchantProfile = MerchantProfile(), settlement: SettlementTerms? = nil,
+        prices: [MethodPrice] = []
     ) {
+        self.prices = prices
         self.settlement = settlement
         self.profile = profile
         self.limits = limits
@@ -299,17 +303,19 @@ extension [UInt8] {
 
 extension AccountSettings: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        // Bit 0 is the flag of the first limit. Bits 1 to 3 say that the profile, the settlement
-        // currencies and the currency of the fees follow at the end.
+        // Bit 0 is the flag of the first limit. Bits 1 to 4 say that the profile, the settlement
+        // currencies, the currency of the fees and the prices follow at the end.
         var flags: UInt8 = (testBalanceLimit == nil ? 0 : 1) | (profile.isEmpty ? 0 : 2)
         if settlement != nil { flags |= 4 }
         if fees.currency != nil { flags |= 8 }
+        if !prices.isEmpty { flags |= 16 }
         writer.fields(name, fees, flags)
         if let testBalanceLimit { writer.fields(testBalanceLimit) }
         writer.fields(liveBalanceLimit, limits)
         if !profile.isEmpty { writer.fields(profile) }
         if let settlement { writer.fields(settlement) }
         if let currency = fees.currency { writer.fields(currency) }
+        if !prices.isEmpty { writer.fields(prices) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -317,14 +323,15 @@ extension AccountSettings: BinaryCodable {
         fees = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
-        guard flags < 16 else { throw .invalid(what: "account's settings", offset: start) }
+        guard flags < 32 else { throw .invalid(what: "account's settings", offset: start) }
         testBalanceLimit = flags & 1 != 0 ? try reader.field(BalanceLimit.self) : nil
         liveBalanceLimit = try reader.field()
         limits = try reader.field()
         profile = flags & 2 != 0 ? try reader.field() : MerchantProfile()
         settlement = flags & 4 != 0 ? try reader.field(SettlementTerms.self) : nil
         if flags & 8 != 0 { fees = fees.with(fees.fixed, in: try reader.field(Currency.self)) }
-        guard profile.isEmpty == (flags & 2 == 0) else {
+        prices = flags & 16 != 0 ? try reader.field() : []
+        guard profile.isEmpty == (flags & 2 == 0), prices.isEmpty == (flags & 16 == 0) else {
             throw .invalid(what: "account's settings", offset: start)
         }
     }

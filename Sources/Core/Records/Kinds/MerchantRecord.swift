@@ -28,6 +28,7 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case firewall(FirewallBook)
     indirect case assessments(AssessmentBook)
     indirect case flags(FlagBook)
+    indirect case controlDefaults(ControlDefaults)
     indirect case product(Product)
     indirect case price(Price)
     indirect case oauthClient(OAuthClient)
@@ -89,6 +90,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .firewall(let record): visitor.visit(record) { .firewall($0) }
         case .assessments(let record): visitor.visit(record) { .assessments($0) }
         case .flags(let record): visitor.visit(record) { .flags($0) }
+        case .controlDefaults(let record): visitor.visit(record) { .controlDefaults($0) }
         case .product(let record): visitor.visit(record) { .product($0) }
         case .price(let record): visitor.visit(record) { .price($0) }
         case .oauthClient(let record): visitor.visit(record) { .oauthClient($0) }
@@ -147,6 +149,7 @@ extension MerchantRecord: BinaryCodable {
         case .firewall(let record): writer.fields(record)
         case .assessments(let record): writer.fields(record)
         case .flags(let record): writer.fields(record)
+        case .controlDefaults(let record): writer.fields(record)
         case .product(let record): writer.fields(record)
         case .price(let record): writer.fields(record)
         case .oauthClient(let record): writer.fields(record)
@@ -204,6 +207,7 @@ extension MerchantRecord: BinaryCodable {
         case .firewallBook: self = .firewall(try reader.field())
         case .assessmentBook: self = .assessments(try reader.field())
         case .flagBook: self = .flags(try reader.field())
+        case .controlDefaults: self = .controlDefaults(try reader.field())
         case .product: self = .product(try reader.field())
         case .price: self = .price(try reader.field())
         case .oauthClient: self = .oauthClient(try reader.field())
@@ -256,6 +260,7 @@ public enum RecordEdit: Sendable {
     case changeCredential(CredentialChange)
     case replaceFirewall(FirewallBook)
     indirect case changeFlag(FlagChange)
+    indirect case changeDefault(ControlChange)
     indirect case setAssessment(name: String, AssessmentEntry?)
 
     /// The record to change; without a stem for a creation, or where each owner has one.
@@ -273,6 +278,7 @@ public enum RecordEdit: Sendable {
         case .changeOffline: (.offlineSettings, nil)
         case .updateEndpoint(let id, _), .deleteEndpoint(let id): (.endpoint, id.stem)
         case .changeFlag: (.flagBook, FlagBook.id.stem)
+        case .changeDefault: (.controlDefaults, ControlDefaults.id.stem)
         case .replaceFirewall: (.firewallBook, FirewallBook.id.stem)
         case .setAssessment: (.assessmentBook, AssessmentBook.id.stem)
         case .changeCredential: (.credentialBook, CredentialBook.id.stem)
@@ -300,6 +306,9 @@ public enum RecordEdit: Sendable {
         case .deleteEndpoint: .endpoint(try (context.record() as WebhookEndpoint).deleted)
         case .changeFlag(let change):
             .flags(((try? context.record()) ?? FlagBook()).applying(change))
+        case .changeDefault(let change):
+            .controlDefaults(
+                ((try? context.record()) ?? ControlDefaults()).applying(change, in: context))
         case .replaceFirewall(let book): .firewall(book.decide(in: context))
         case .setAssessment(let name, let entry):
             .assessments(((try? context.record()) ?? AssessmentBook()).setting(name, to: entry))
@@ -316,6 +325,7 @@ public enum RecordEdit: Sendable {
         case .updateEndpoint(let id, let update): writer.fields(8, id, update)
         case .deleteEndpoint(let id): writer.fields(9, id)
         case .changeFlag(let change): writer.fields(162 as UInt8, change)
+        case .changeDefault(let change): writer.fields(163 as UInt8, change)
         case .replaceFirewall(let book): writer.fields(220 as UInt8, book)
         case .setAssessment(let name, let entry): writer.fields(246 as UInt8, name, entry)
         case .changeCredential(let change): writer.fields(65, change)
@@ -344,6 +354,7 @@ public enum RecordEdit: Sendable {
         case 140:
             self = .cardFiles(try reader.field(), isLive: try reader.field(), try reader.field())
         case 162: self = .changeFlag(try reader.field())
+        case 163: self = .changeDefault(try reader.field())
         case 210: self = .setIdentityProvider(try reader.field(), try reader.field())
         case 220: self = .replaceFirewall(try reader.field())
         case 233: self = .saveChart(try reader.field(), try reader.field())

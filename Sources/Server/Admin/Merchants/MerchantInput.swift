@@ -39,7 +39,11 @@ package struct MerchantInput: AdminInput, Equatable {
         guard let id = try merchant.map(MerchantID.init(parameter:)) ?? chosen else {
             throw AdminError(404, "no shard is in \(jurisdiction ?? "")")
         }
-        return try await AccountChange(new: id, call).commit(.create(settings, keys: []))
+        guard let defaults = await ControlStore(node).defaults()?.all else {
+            throw ControlInput.silentDefaults
+        }
+        return try await AccountChange(new: id, call).commit(
+            defaults.isEmpty ? .create(settings, keys: []) : .createUnder(defaults, settings))
     }
 
     package func plan(_ action: Action, on node: Node) async -> PlanPage? {
@@ -84,7 +88,7 @@ package struct MerchantInput: AdminInput, Equatable {
                 addressDeclines: count(
                     addressDeclines, "address_declines", old.limits.addressDeclines),
                 keyRequests: count(keyRequests, "key_requests", old.limits.keyRequests)),
-            profile: profile, settlement: settlement)
+            profile: profile, settlement: settlement, prices: old.prices)
     }
 
     private func checkName() throws(AdminError) {

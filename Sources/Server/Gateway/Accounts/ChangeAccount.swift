@@ -1,14 +1,24 @@
+import Clearing
 import Cluster
 import Payments
 import Primitives
 import Records
+import StateStore
 
 struct ChangeAccount: RecordCommand {
     let command: AccountCommand
 
     func lanes(in context: CommandContext) -> [Lane] {
-        guard case .assign = command else { return [.settings(context.merchant)] }
-        return [.settings(context.merchant), .settings(.operators)]  // Merchants share `MoveMarks`.
+        let own = Lane.settings(context.merchant)
+        return switch command {
+        // Merchants share `MoveMarks`.
+        case .assign: [own, .settings(.operators)]
+        // Orders begin in the treasury's lane, and so wholly before or after a hold.
+        case .control, .close: [.treasury, own]
+        case .create, .createUnder, .update, .addKey, .rollKey, .revokeKey, .adopt, .reopen,
+            .exempt:
+            [own]
+        }
     }
 
     func decide(in context: CommandContext) async throws(Refusal) -> Change {
@@ -16,7 +26,7 @@ struct ChangeAccount: RecordCommand {
         guard id != .operators else { throw .object(.account(.missing)) }
         let account = await shard.replica.account(id)
         let now = shard.clock.nextStamp()
-        let next = try Account.decide(
+        var next = try Account.decide(
             command, on: account, id: id, now: now, maker: context.namedMaker,
             in: shard.host.clusterVersion, testLead: shard.clock.testLead
         ).mapError { Refusal.object(.account($0)) }.get()
@@ -25,7 +35,12 @@ struct ChangeAccount: RecordCommand {
             return .commit([], showing: .account(account))
         }
         if next.reopened != nil { shard.host.noteInUse(.billing) }
+        if !next.settings.prices.isEmpty { shard.host.noteInUse(.methodPrices) }
         if !next.exemptFields.isEmpty { shard.host.noteInUse(.textExemptions) }
+        if next.controls != MerchantControls() { shard.host.noteInUse(.merchantControls) }
+        if next.controls.holdsPayouts, account?.controls.holdsPayouts == false {
+            next = next.naming(await begunOrders(of: id, in: shard))
+        }
         if case .assign = command {
             let marks = MoveMarks(from: account, to: next, in: shard)
             guard await marks.announce(in: shard) else { return .reply(.failure(.unavailable)) }
@@ -41,6 +56,19 @@ struct ChangeAccount: RecordCommand {
             facts += await shard.storedCards?.releasingCards(of: owner) ?? []
         }
         return try .storing(.account(next), after: facts)
+    }
+
+    private func begunOrders(of merchant: MerchantID, in shard: ShardGateway) async -> BegunOrders {
+        var (begun, last): ([Payout], String?) = ([], nil)
+        repeat {
+            let page = await shard.replica.openPage(.payout, after: last)
+            for case .record(.money(.payout(let payout))) in page.aggregates
+            where payout.terms.owner.merchant == merchant
+                && (payout.status == .inTransit || shard.window.mayHaveSent(payout))
+            { begun.append(payout) }
+            last = page.next
+        } while last != nil
+        return BegunOrders(begun)
     }
 
     /// The facts for the closing's entry. Endpoints that do not fit it are committed before; nil if

@@ -2,7 +2,7 @@ import Cluster
 import Environment
 package import Payments
 package import Primitives
-import Records
+package import Records
 import StateStore
 
 /// Reserves refunds and payouts against merchants' balances from their decision until their
@@ -69,16 +69,22 @@ package actor BalanceReserves: LoopActor {
     }
 
     /// Decides a new payout, and reserves its amount. In the treasury's lane.
-    package func decidePayout(_ terms: PayoutTerms, _ metadata: Metadata, random: any RandomSource)
-        async
-        -> Result<Payout, Refusal>
-    {
-        let key = AggregateKey.books(terms.owner, terms.amount.currency, in: group)
-        let found = await replica.fetch(key)
-        let books = LedgerBalances(replica.aggregate(key) ?? found)
+    package func decidePayout(
+        _ terms: PayoutTerms, _ metadata: Metadata, by read: PayoutRule, random: any RandomSource
+    ) async -> Result<Payout, Refusal> {
+        var rule = read
+        let keys = rule.funds.map { AggregateKey.books(terms.owner, $0.currency, in: group) }
+        for (place, key) in keys.enumerated() {
+            rule.funds[place].books = LedgerBalances(await replica.fetch(key))
+        }
+        // Refunds need no lane. Books that they have changed meanwhile are still in memory.
+        for (place, key) in keys.enumerated() {
+            if let newer = replica.aggregate(key) { rule.funds[place].books = .init(newer) }
+            rule.funds[place].inFlight = reserved(in: key)
+        }
         let id = PayoutID(
             stem: IdentifierStem(slot: terms.owner.merchant.stem.slot, random: random))
-        let payable = books.payable(reserved: reserved(in: key))
+        let payable = rule.share(of: terms.amount.currency).payable
         let booksHold = replica.host.clusterVersion.supports(.heldFunds)
         let decision =
             terms.period == nil

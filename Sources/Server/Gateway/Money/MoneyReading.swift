@@ -122,8 +122,10 @@ extension Replica where Machine == GatewayMachine {
         await stored(merchant.stem)
     }
 
+    /// By an operator's hold, or by a sanctions hit.
     package func holdsPayouts(of merchant: MerchantID) async -> Bool {
-        await sanctionsCase(merchant)?.holdsPayouts == true
+        if await account(merchant)?.controls.holdsPayouts == true { return true }
+        return await sanctionsCase(merchant)?.holdsPayouts == true
     }
 }
 

@@ -1,42 +1,46 @@
+import Clearing
 package import Cluster
 package import Payments
 import Primitives
-import Records
+package import Records
 import StateStore
 
-extension Replica where Machine == GatewayMachine {
-    /// - Parameters:
-    ///   - hasBank: whether the gateway has a bank for this mode.
-    ///   - isInDoubt: whether a restore holds its payouts.
-    func heldFunds(of owner: MerchantMode, hasBank: Bool, isInDoubt: Bool) async -> [HeldFunds] {
-        let (plan, isHeld) = await (plan(of: owner), holdsPayouts(of: owner.merchant))
-        let stopped = isHeld || isInDoubt ? await pendingPayouts(of: owner) : []
-        var held: [HeldFunds] = []
-        for currency in await balance(of: owner).funds.map(\.currency) {
-            let obstacle: HeldFunds.Reason? =
-                if !hasBank {
-                    .noBank
-                } else if plan.account(for: currency) == nil {
-                    .noBankAccount
-                } else {
-                    isHeld ? .review : isInDoubt ? .restore : nil
-                }
-            let books = LedgerBalances(await fetch(.books(owner, currency, in: group)))
-            let waiting = stopped.reduce(0) { $0 + ($1.currency == currency ? $1.minorUnits : 0) }
-            held += HeldFunds.all(
-                in: books, currency, obstacle: obstacle,
-                stopped: isHeld || obstacle == .restore ? waiting : 0)
+extension ShardGateway {
+    /// The rule with its obstacles alone, which are cheap to read.
+    package nonisolated func payoutRule(of owner: MerchantMode) async -> PayoutRule {
+        var rule = PayoutRule(await replica.plan(of: owner))
+        rule.hasBank = options.sources.contains { $0.isBank && $0.isLive == owner.isLive }
+        rule.isHeld = await replica.holdsPayouts(of: owner.merchant)
+        rule.isInDoubt = window.holdsPayouts(isLive: owner.isLive)
+        rule.countsDebts = host.clusterVersion.supports(.merchantControls)
+        return rule
+    }
+
+    /// The same with the merchant's money in all currencies.
+    package nonisolated func withFunds(_ bare: PayoutRule) async -> PayoutRule {
+        var rule = bare
+        let owner = rule.plan.owner
+        let today = CivilDay(clock.now(isLive: owner.isLive))
+        for currency in await replica.balance(of: owner).funds.map(\.currency) {
+            let kept = await replica.withholding(of: owner, currency, on: today)
+            let books = LedgerBalances(await replica.fetch(.books(owner, currency, in: group)))
+            rule.funds.append(PayoutRule.Funds(books, in: currency, kept))
         }
-        return held
+        if rule.funds.count > 1 { rule.rates = await decider.converter(nil, isLive: owner.isLive) }
+        return rule
     }
 
-    /// The amounts of those that have not left. A hold admits no new ones, so they are the newest.
-    private func pendingPayouts(of owner: MerchantMode) async -> [Money] {
+    nonisolated func heldFunds(of owner: MerchantMode) async -> [HeldFunds] {
+        let rule = await withFunds(payoutRule(of: owner))
+        guard rule.stop != nil || !rule.debts.isEmpty else { return rule.held(beside: []) }
+        // While payouts wait, no new ones are made, so they are the newest.
         let query = AggregateQuery(group: group, kind: .payout, owner: owner.listText, limit: 1000)
-        return await list(query).compactMap { $0.record.flatMap { Payout(record: $0) } }
-            .filter { $0.state == .pending }.map(\.terms.amount)
+        let newest = await replica.list(query).compactMap { $0.record.flatMap(Payout.init) }
+        return rule.held(beside: newest.filter { $0.state == .pending })
     }
+}
 
+extension Replica where Machine == GatewayMachine {
     /// The scheduled payout that has paid each transaction; nil while none has.
     package func payouts(of ids: [BalanceTransactionID], _ owner: MerchantMode) async
         -> [PayoutMention?]

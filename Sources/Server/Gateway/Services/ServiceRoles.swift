@@ -16,6 +16,8 @@ package protocol TreasuryRole: ShardService {
         -> Result<Bool, Refusal>
     /// Screens a merchant whose account has changed. The caller holds no lane.
     func accountChanged(_ merchant: MerchantID) async
+    /// Books its reserves, and sends the payouts that a hold has kept. The caller holds no lane.
+    func controlsChanged(_ merchant: MerchantID) async
     /// Takes a notice that may change an available balance; true once that is committed.
     ///
     /// - Parameter isOwn: whether the payment went through the account that has signed the notice.

@@ -29,13 +29,7 @@ extension QueryReply {
         }
         if case .report(.heldFunds) = self {
             guard let gateway else { return .failure(.unavailable) }
-            let hasBank = gateway.options.sources.contains {
-                $0.isBank && $0.isLive == asker.isLive
-            }
-            let held = await gateway.replica.heldFunds(
-                of: MerchantMode(asker), hasBank: hasBank,
-                isInDoubt: gateway.window.holdsPayouts(isLive: asker.isLive))
-            return .report(.heldFunds(held))
+            return .report(.heldFunds(await gateway.heldFunds(of: MerchantMode(asker))))
         }
         if case .offer = self {
             return offer.map { .offer(needsProcessorPage: $0.needsProcessorPage) }

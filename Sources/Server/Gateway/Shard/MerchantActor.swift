@@ -223,7 +223,9 @@ package actor MerchantActor: LoopActor {
         case .log(let entry): change = AppendAuditLine(entry: entry)
         case .account(let command):
             let reply = await context.commit(ChangeAccount(command: command))
-            if reply.record != nil { await shard.treasury?.accountChanged(id) }
+            guard reply.record != nil else { return reply }
+            await shard.treasury?.accountChanged(id)
+            if case .control = command { await shard.treasury?.controlsChanged(id) }
             return reply
         case .setUp(let order):
             return await shard.setups?.run(order, request, in: context) ?? .failure(.unavailable)

@@ -64,6 +64,9 @@ package actor MerchantAccounts: NodePart {
             if settings.settlement != nil, !cluster.version.supports(.conversion) {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .conversion))
             }
+            if !settings.prices.isEmpty, !cluster.version.supports(.methodPrices) {
+                return .tooOld(heldBackBy: cluster.obstacle(to: .methodPrices))
+            }
             if !settings.profile.isEmpty, !cluster.version.supports(.merchantProfiles) {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .merchantProfiles))
             }
@@ -78,6 +81,10 @@ package actor MerchantAccounts: NodePart {
         case .exempt:
             guard cluster.version.supports(.textExemptions) else {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .textExemptions))
+            }
+        case .control, .createUnder:
+            guard cluster.version.supports(.merchantControls) else {
+                return .tooOld(heldBackBy: cluster.obstacle(to: .merchantControls))
             }
         case .revokeKey: break
         }

@@ -58,9 +58,7 @@ actor SanctionsScreener: LoopActor {
 
     /// Whether an order for the payout may be written. In the lane.
     func allows(_ payout: Payout) async -> Bool {
-        let merchant = payout.terms.owner.merchant
-        guard await !replica.holdsPayouts(of: merchant) else { return false }
-        return await screen(merchant, with: payout.terms.destination) == .free
+        await screen(payout.terms.owner.merchant, with: payout.terms.destination) == .free
     }
 
     /// Screens a merchant whose account has changed.
