@@ -103,13 +103,19 @@ extension RoutingSettings {
         guard let card = request.cardCountry, let merchant = request.merchantCountry else {
             return nil
         }
+        return Route.Border(merchant: merchant, origin: CardOrigin(card, for: merchant, in: areas))
+    }
+}
+
+extension CardOrigin {
+    /// - Parameter areas: those beside the EEA.
+    public init(_ card: Country, for merchant: Country, in areas: [PriceArea]) {
         func hasBoth(_ area: PriceArea) -> Bool {
             area.countries.contains(card) && area.countries.contains(merchant)
         }
-        let origin: CardOrigin =
+        self =
             card == merchant
             ? .domestic
             : hasBoth(.eea) || areas.contains(where: hasBoth) ? .regional : .international
-        return Route.Border(merchant: merchant, origin: origin)
     }
 }

@@ -63,6 +63,15 @@ public struct GatewayOptions: Sendable {
         return profiles[merchant] ?? MerchantProfile()
     }
 
+    /// Nil for a merchant with one price for all methods.
+    package func prices(of account: Account?) -> PriceList? {
+        guard let account, !account.settings.prices.isEmpty else { return nil }
+        let (home, areas) = (profile(of: account.id, account).country, routing?.areas ?? [])
+        return PriceList(account.settings.prices) { issuer in
+            home.map { CardOrigin(issuer, for: $0, in: areas) }
+        }
+    }
+
     package func offer(isLive: Bool) -> HoldOptions {
         isLive ? offer : offer.lasting(seconds: testHoldSeconds)
     }

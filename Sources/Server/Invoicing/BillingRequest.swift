@@ -188,6 +188,12 @@ private struct DecideBilling: RecordCommand {
         var awaited = decision.stored.first { $0.id == id }
         if awaited == nil { awaited = await context.replica.record(id) }
         guard let awaited else { preconditionFailure("an awaited invoice does not exist") }
+        // A refused attempt would leave the subscriber past due, so the request changes nothing.
+        if case .invoice(let invoice) = awaited,
+            let refusal = await context.shard.refusal(ofCharging: invoice)
+        {
+            return .reply(.outcome(.refused(refusal, nil), replayOf: nil))
+        }
         let begun = ShardEvent.keyCompleted(derived, .record(awaited), payment: nil)
         return .begin(facts + [begun], showing: shown)
     }

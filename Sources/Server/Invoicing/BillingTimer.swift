@@ -48,6 +48,12 @@ struct BillingTimer {
         if case .invoice(let invoice) = record, await collector.followAdopted(by: invoice) {
             return .done(next: await waiting(for: invoice))
         }
+        if until == nil, case .invoice(let invoice) = record,
+            let time = await nextCheck(ofControlled: invoice, at: now)
+        {
+            await postpone(record, to: time)
+            return .none
+        }
         if case .invoice(let invoice) = record { await collector.releaseBlocked(invoice) }
         let desk = BillingDesk(shard, of: record.owner)
         let input = BillingInput.due(id, until: until)
@@ -112,6 +118,20 @@ struct BillingTimer {
         return min(max((now.milliseconds - since.milliseconds) / 2, Self.minute), Self.hour, left)
     }
 
+    /// Nil unless a control that has refused the invoice still does. That may last for weeks, in
+    /// which the invoice is not overdue.
+    private func nextCheck(ofControlled invoice: Invoice, at now: Timestamp) async -> Timestamp? {
+        let planned =
+            invoice.collection == .requested(.automatic)
+            ? invoice.created : BillingEngine.nextStep(of: .invoice(invoice))
+        guard let planned, let known = invoice.control,
+            await shard.refusal(ofCharging: invoice) == known
+        else { return nil }
+        let pause = min(max((now.milliseconds - planned.milliseconds) / 2, Self.minute), Self.hour)
+        // New sales would use up the next day's volume before it.
+        return min(now.advanced(byMilliseconds: pause), CivilDay(now).advanced(by: 1).start)
+    }
+
     /// Moves the timer, so that the scheduler does not read the record with every pass.
     private func postpone(_ record: MerchantRecord, to time: Timestamp) async {
         let next: MerchantRecord
@@ -130,6 +150,15 @@ struct BillingTimer {
             guard let id = record.id, await shard.replica.record(id) == record else { return }
             _ = await shard.proposeCertainly([.recordChanged(next, told: nil)])
         }
+    }
+}
+
+extension ShardGateway {
+    /// The refusal that the controls over its merchant would give an invoice's attempt now.
+    nonisolated func refusal(ofCharging invoice: Invoice) async -> Refusal? {
+        let amount = Money(minorUnits: invoice.amountDue, currency: invoice.currency)
+        let refusal = await decider.refusal(ofNew: amount, for: invoice.owner)
+        return refusal?.isByControl == true ? refusal : nil
     }
 }
 

@@ -234,6 +234,7 @@ extension Treasury {
             now: shard.clock.now(isLive: payment.isLive), link: nil,
             fees: await shard.decider.fees(of: payment.merchant),
             currencies: link?.currencies ?? .standard, clusterVersion: shard.host.clusterVersion)
+        context.prices = shard.options.prices(of: await replica.account(payment.merchant))
         if payment.needsRates(for: context.fees) {
             context.converter = await shard.decider.converter(nil, isLive: payment.isLive)
         }

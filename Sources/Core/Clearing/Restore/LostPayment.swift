@@ -148,7 +148,7 @@ extension DecisionContext {
         var then = DecisionContext(
             now: time, link: other ?? link, fees: fees, offer: offer, currencies: currencies,
             clusterVersion: clusterVersion)
-        then.converter = converter
+        (then.converter, then.prices) = (converter, prices)
         return then
     }
 }

@@ -87,6 +87,13 @@ public final class Converter: Sendable {
         return isStale(found.oldest) ? nil : found.rate
     }
 
+    /// An amount in another currency at any rate that there is; nil without one.
+    package func estimate(_ amount: Money, in target: Currency) -> Int64? {
+        guard amount.currency != target else { return amount.minorUnits }
+        let rate = try? table.rate(from: amount.currency, to: target).rate
+        return rate?.convert(amount.minorUnits, to: target)
+    }
+
     /// A schedule's fixed fees in another currency, at any rate that there is; nil without one.
     func fixedFees(_ fees: FeeSchedule, in target: Currency) -> FixedFees? {
         guard let source = fees.currency else { return nil }

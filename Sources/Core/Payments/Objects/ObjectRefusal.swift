@@ -44,7 +44,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     case cardFiles(CardFileRefusal)
 }
 
-/// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
+/// Reasons why a confirmation cannot be served, however long its caller waits.
 public enum UnservedConfirmation: UInt8, Error, Sendable, CaseIterable {
     case noLinkForCardNumbers = 0
     case noLinkWithPage
@@ -62,6 +62,16 @@ public enum UnservedConfirmation: UInt8, Error, Sendable, CaseIterable {
     case noLinkForMethod
     /// A processor keeps the card, and its link is gone, changed or ruled out. From version 22 on.
     case cardOutOfReach
+    /// These two need `ClusterFeature.merchantControls`.
+    case paymentsPaused, dailyVolumeReached
+}
+
+extension Refusal {
+    /// Whether an operator's control over the merchant refuses a new payment.
+    public var isByControl: Bool {
+        guard case .object(.unserved(let reason)) = self else { return false }
+        return reason == .paymentsPaused || reason == .dailyVolumeReached
+    }
 }
 
 extension ObjectRefusal: BinaryCodable {

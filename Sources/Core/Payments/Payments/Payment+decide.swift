@@ -22,7 +22,8 @@ extension Payment {
         {
             decision = .success(events + [search])
         }
-        return context.converter?.priced(decision, on: self, context.fees) ?? decision
+        guard let converter = context.converter else { return decision }
+        return converter.priced(decision, on: self, context.fees(of: self, after: decision))
     }
 
     private func decideAlone(

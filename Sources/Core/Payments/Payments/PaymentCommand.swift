@@ -172,6 +172,8 @@ public struct DecisionContext: Sendable {
     public var identity: AcquirerIdentity?
     /// Without one, a converted payment keeps its latest rate.
     public var converter: Converter?
+    /// Nil where `fees` is for every method.
+    public var prices: PriceList?
 
     public init(
         now: Timestamp, link: String?, fees: FeeSchedule, offer: HoldOptions = .none,
@@ -189,10 +191,22 @@ public struct DecisionContext: Sendable {
         self.refundMaximum = refundMaximum
     }
 
+    /// The fees for the method of a payment's last attempt, or of the one that a decision starts.
+    func fees(of payment: Payment, after decision: Result<[PaymentEvent], Refusal>? = nil)
+        -> FeeSchedule
+    {
+        guard let prices else { return fees }
+        var method = payment.attempts.last?.method
+        if case .success(let events)? = decision, case .attemptStarted(let start)? = events.first {
+            method = start.method
+        }
+        return method.map { prices.fees(for: $0.instrument, else: fees) } ?? fees
+    }
+
     /// With the fixed fees in a payment's own currency, at the rate that its next entry will have.
     /// Without any rate their numbers count in that currency.
     func priced(for payment: Payment) -> DecisionContext {
-        let own = payment.terms.amount.currency
+        let (own, fees) = (payment.terms.amount.currency, self.fees(of: payment))
         let quote = converter?.quote(for: payment, fees) ?? payment.conversion?.latest
         let fixed: FixedFees? =
             if let quote {
@@ -203,7 +217,7 @@ public struct DecisionContext: Sendable {
                 nil
             }
         var context = self
-        if let fixed { context.fees = fees.with(fixed, in: own) }
+        context.fees = fixed.map { fees.with($0, in: own) } ?? fees
         return context
     }
 

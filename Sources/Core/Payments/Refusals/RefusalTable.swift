@@ -173,6 +173,7 @@ extension UnservedConfirmation {
     fileprivate var row: RefusalRow {
         switch self {
         case .noIdentity, .terminalsExhausted: RefusalRow(.processorAccount, .afterFault)
+        case .paymentsPaused, .dailyVolumeReached: RefusalRow(.gateway, .afterFault)
         case .cardholderAbsent: RefusalRow(.gateway, .withPayer)
         case .noLinkForCardNumbers, .noLinkWithPage, .noLinkWithChallenge, .pageSavesNoCard,
             .noLinkForMethod, .cardOutOfReach:

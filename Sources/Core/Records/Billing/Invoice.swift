@@ -227,7 +227,12 @@ public struct Invoice: Hashable, Sendable {
 
     /// Whether it is still retried after a refusal that only the operator can end.
     public var awaitsOperator: Bool {
-        hasFault && status == .open && collection != .none && testClock == nil
+        hasFault && status == .open && collection != .none && testClock == nil && control == nil
+    }
+
+    /// The refusal of its last attempt, if that was by a control over the merchant.
+    public var control: Refusal? {
+        if case .refused(let refusal)? = obstacle, refusal.isByControl { refusal } else { nil }
     }
 
     /// Whether a new credential of its link brings an attempt, also after the last timed retry.

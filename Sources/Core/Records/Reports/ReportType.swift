@@ -14,6 +14,8 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
     case onePayout = "payout_reconciliation.by_id.itemized.4"
     /// From version 23 of the cluster on.
     case invoices = "invoices.itemized.1"
+    /// From version 26 on.
+    case fees = "fees.summary.1"
 
     /// The balance transactions that a report reads, or its other objects.
     public enum Scope: Sendable {
@@ -27,7 +29,9 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
         case invoices
     }
 
-    public var feature: ClusterFeature { self == .invoices ? .billing : .reports }
+    public var feature: ClusterFeature {
+        self == .invoices ? .billing : self == .fees ? .methodPrices : .reports
+    }
     public var name: String { row.name }
     public var scope: Scope { row.scope }
     public var isItemized: Bool { row.isItemized }
@@ -45,6 +49,7 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
         case .onePayoutSummary: ("Single payout reconciliation summary", .paidByOne, false)
         case .onePayout: ("Itemized single payout reconciliation", .paidByOne, true)
         case .invoices: ("Itemized invoices", .invoices, true)
+        case .fees: ("Statement of fees", .activity, false)
         }
     }
 
@@ -57,6 +62,11 @@ public enum ReportType: String, CaseIterable, Hashable, Sendable, BinaryCodable 
         case .activitySummary, .payoutsSummary, .reconciliationSummary, .onePayoutSummary:
             return ["reporting_category", "currency", "count", "gross", "fee", "net"]
         case .activity: return item
+        case .fees:
+            return [
+                "currency", "fee_type", "payment_method_type", "card_country", "count", "gross",
+                "fee",
+            ]
         case .reconciliation, .onePayout:
             return ["automatic_payout_id", "automatic_payout_effective_at"] + item
         case .payouts:

@@ -145,6 +145,13 @@ extension MerchantsPage.Merchant {
         compare(
             "currency of fixed fees", before.feeCurrency ?? "the charge's",
             feeCurrency ?? "the charge's")
+        for subject in Set(((before.prices ?? []) + (prices ?? [])).map(\.subject)).sorted() {
+            func text(_ all: [MerchantsPage.Price]?) -> String {
+                guard let one = all?.first(where: { $0.subject == subject }) else { return "none" }
+                return "\(one.basisPoints) basis points + \(one.fixedMinorUnits)"
+            }
+            compare("price of \(subject)", text(before.prices), text(prices))
+        }
         compare("test balance limit", before.testBalanceLimit, testBalanceLimit)
         compare("live balance limit", before.liveBalanceLimit, liveBalanceLimit)
         func compare(_ name: String, _ old: Int?, _ new: Int?) {

@@ -23,12 +23,14 @@ package struct AdoptionClerk {
     }
 
     package func context(of merchant: MerchantID, at link: LinkOptions) async -> DecisionContext {
-        let settings = await replica.account(merchant)?.settings
+        let account = await replica.account(merchant)
+        let settings = account?.settings
         var context = DecisionContext(
             now: shard.clock.now(isLive: link.isLive), link: link.name,
             fees: settings?.fees ?? shard.options.fees,
             offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies,
             clusterVersion: shard.host.clusterVersion)
+        context.prices = shard.options.prices(of: account)
         if settings?.settlement != nil || context.fees.currency != nil {
             context.converter = await shard.decider.converter(
                 settings?.settlement, isLive: link.isLive, adopts: true)

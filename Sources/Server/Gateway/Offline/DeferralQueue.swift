@@ -81,6 +81,10 @@ actor DeferralQueue: LoopActor {
         return standing
     }
 
+    func amounts(of owner: MerchantMode) -> [PaymentID: Money] {
+        entries.compactMapValues { $0.owner == owner ? $0.amount : nil }
+    }
+
     /// Reserves a place, which the next `follow` keeps or frees. A device's sale has been made, and
     /// was held to the terms in its own queue.
     func admit(_ payment: Payment, under terms: OfflineTerms, isOfDevice: Bool) -> Bool {

@@ -10,7 +10,7 @@ import Routing
 
 /// Gives the pure decisions of payments and setups their context.
 ///
-///     command ─▶ law, screening ─▶ fees, rates, the balance's limit ─▶ link ─▶ decide ─▶ events
+///     command ─▶ law, screening ─▶ controls, fees, rates, limits ─▶ link ─▶ decide ─▶ events
 package actor Decider: LoopActor {
     nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -27,6 +27,7 @@ package actor Decider: LoopActor {
     private let reserves: BalanceReserves
     private let traces: TraceKeeper
     nonisolated let law: LawClerk
+    nonisolated let volumes: VolumeKeeper
     /// Set in a restored shard.
     private var mayRepeatLost: (@Sendable (Payment) -> Bool)?
     private nonisolated var lawful: LawfulDecisions {
@@ -35,9 +36,10 @@ package actor Decider: LoopActor {
 
     init(
         _ replica: Replica<GatewayMachine>, options: GatewayOptions, clock: ShardClock,
-        routing: LinkChooser, screener: Screener, reserves: BalanceReserves, traces: TraceKeeper,
-        metrics: GatewayMetrics
+        routing: LinkChooser, screener: Screener, reserves: BalanceReserves,
+        deferrals: DeferralQueue, traces: TraceKeeper, metrics: GatewayMetrics
     ) {
+        volumes = VolumeKeeper(replica, clock: clock, deferrals: deferrals)
         law = LawClerk(
             replica: replica, options: options, clock: clock, traces: traces, metrics: metrics)
         self.replica = replica
@@ -54,6 +56,12 @@ package actor Decider: LoopActor {
     /// Has later decisions heed the restore of this shard.
     func heedRestore(of shard: ShardGateway) {
         mayRepeatLost = { [weak shard] in shard?.keepsDerivedKey(of: $0) ?? true }
+    }
+
+    /// Has later decisions count these facts. Loop only.
+    nonisolated func committed(_ events: [ShardEvent]) {
+        screener.onLoop { $0.committed(events) }
+        volumes.onLoop { $0.committed(events) }
     }
 
     /// Decides a command on the payment's present state; a confirmation is screened first, and an
@@ -225,10 +233,24 @@ package actor Decider: LoopActor {
     ) async -> Result<[PaymentEvent], Refusal> {
         if let deferring { return await deferring.decide(payment, command, at: time) }
         let terms = terms(of: await replica.account(payment.merchant), for: payment)
-        guard terms.converts || terms.limit != nil else {
+        guard terms.converts || terms.limit != nil || terms.isControlled else {
             return onLoop { $0.decide(payment, command, terms, nil, refundMaximum: nil, at: time) }
         }
         return await decide(payment, command, terms, at: time)
+    }
+
+    /// The refusal of a new amount by the controls over its merchant; nil where they admit it.
+    ///
+    /// - Parameter payment: gets its part of the day's volume, until its actor leaves its lane.
+    package func refusal(
+        ofNew amount: Money, for owner: MerchantMode, reservingFor payment: Payment? = nil
+    ) async -> Refusal? {
+        guard let controls = await replica.account(owner.merchant)?.controls else { return nil }
+        guard !controls.pausesPayments else { return .object(.unserved(.paymentsPaused)) }
+        guard let limit = controls.dailyVolume else { return nil }
+        let rates = await converter(nil, isLive: owner.isLive)
+        return await volumes.refusal(
+            of: amount, for: owner, within: limit, at: rates, reservingFor: payment)
     }
 
     /// The parts of a merchant's settings that a decision needs.
@@ -239,6 +261,8 @@ package actor Decider: LoopActor {
         let limit: Int64?
         let settlement: SettlementTerms?
         let converts: Bool
+        let prices: PriceList?
+        let isControlled: Bool
     }
 
     @inline(never)
@@ -248,18 +272,27 @@ package actor Decider: LoopActor {
             account.map { $0.settings.balanceLimit(isLive: payment.isLive) }
             ?? options.balanceLimits[payment.merchant, isLive: payment.isLive]
         let settlement = account?.settings.settlement
+        let isControlled = account?.controls.all.isEmpty == false
+        let limitsRefunds = isControlled && account?.controls.limitsRefunds == true
         return MerchantTerms(
             fees: fees, country: options.profile(of: payment.merchant, account).country,
-            limit: wanted?.minorUnits(in: payment.settlementCurrency), settlement: settlement,
+            limit: limitsRefunds ? 0 : wanted?.minorUnits(in: payment.settlementCurrency),
+            settlement: settlement,
             converts: payment.needsRates(for: fees)
-                || settlement?.converts(payment.terms.amount.currency) == true)
+                || settlement?.converts(payment.terms.amount.currency) == true,
+            prices: options.prices(of: account), isControlled: isControlled)
     }
 
-    /// Decides with rates, or within a limit.
+    /// Decides under controls, with rates, or within a limit.
     @inline(never)
     private func decide(
         _ payment: Payment, _ command: PaymentCommand, _ terms: MerchantTerms, at time: Timestamp?
     ) async -> Result<[PaymentEvent], Refusal> {
+        if terms.isControlled, let amount = command.newAmount(of: payment),
+            let refusal = await refusal(ofNew: amount, for: payment.mode, reservingFor: payment)
+        {
+            return .failure(refusal)
+        }
         let rates = terms.converts ? await converter(terms.settlement, isLive: payment.isLive) : nil
         if terms.converts, rates == nil {
             switch command {
@@ -294,7 +327,7 @@ package actor Decider: LoopActor {
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard,
             route: route.map(storable), clusterVersion: host.clusterVersion)
-        context.converter = converter
+        (context.converter, context.prices) = (converter, terms.prices)
         arrange(&context, for: payment)
         return traces.use { [context] in payment.decide(command, in: context, traces: &$0) }
     }
@@ -320,6 +353,21 @@ package actor Decider: LoopActor {
 }
 
 extension PaymentCommand {
+    /// The money that it newly asks of a payer. Nil for the further steps of a payment that has
+    /// begun, and for a command that the payment's state refuses.
+    fileprivate func newAmount(of payment: Payment) -> Money? {
+        switch self {
+        case .confirm, .deferral(.begin):
+            return payment.status.name.takesMethod ? payment.terms.amount : nil
+        case .increment(let total):
+            guard let held = payment.openHold?.authorized, total > held,
+                total <= Money.chargeMaximum
+            else { return nil }
+            return Money(minorUnits: total - held, currency: payment.terms.amount.currency)
+        default: return nil
+        }
+    }
+
     fileprivate var asksForMoney: Bool {
         switch self {
         case .confirm, .increment: true

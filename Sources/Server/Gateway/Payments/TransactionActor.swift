@@ -142,6 +142,8 @@ package actor TransactionActor: LoopActor {
         case .failure(.incrementPending):
             // The state passes with the next answer, so this rejection is not stored under the key.
             return .failure(.lockTimeout)
+        case .failure(let refusal) where refusal.isByControl:
+            return .outcome(.refused(refusal, nil), replayOf: nil)  // Nor is this one.
         case .failure(let refusal):
             let unstored = CommandReply.outcome(.refused(refusal, payment), replayOf: nil)
             return unstored.awaitsExpiry ? unstored : await refuse(refusal, payment, order)
@@ -588,6 +590,7 @@ package actor TransactionActor: LoopActor {
     }
 
     private func leaveLane() {
+        shard.decider.volumes.onLoop { $0.release(id) }
         laneUserCount -= 1
         shard.lanes.leave(.payment(id))
     }

@@ -17,6 +17,8 @@ extension RequestResult {
             let result = Self(failure)
             self = isPayment && result == .failed ? .unserved(time) : result
         case .outcome(_, let replayOf) where !isPayment || replayOf != nil: self = .answered
+        // An operator's decision says nothing about a node's health.
+        case .outcome(.refused(let refusal, _), _) where refusal.isByControl: self = .answered
         case .outcome(.refused(.noLinkAvailable, _?), _): self = .unserved(time)
         case .outcome(.declined(let payment, _), _) where payment.lacksAnswer,
             .outcome(.payment(let payment), _) where payment.lacksAnswer:

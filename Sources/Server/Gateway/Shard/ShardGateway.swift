@@ -127,15 +127,15 @@ package actor ShardGateway: LoopActor {
             sources: RuleSources(replica: replica, lists: lists, rates: options.rates),
             isOn: options.isOn)
         reserves = BalanceReserves(replica)
+        deferrals = DeferralQueue(loop: loop)
         decider = Decider(
             replica, options: options, clock: clock, routing: routing, screener: screener,
-            reserves: reserves, traces: traces, metrics: metrics)
+            reserves: reserves, deferrals: deferrals, traces: traces, metrics: metrics)
         declines = CardDeclines(replica)
         codes = VerificationCodes(loop: loop, random: random)
         payers = RecentPayers(loop: loop)
         payerWatch = PayerWatch(loop: loop)
         pageCards = PageCards(loop: loop)
-        deferrals = DeferralQueue(loop: loop)
         faults = FaultOrders(loop: loop)
         meter = LoadMeter(replica)
     }
@@ -363,7 +363,7 @@ package actor ShardGateway: LoopActor {
         metrics.committed(events)
         if openedAt != nil { for case .backup(.doubt(let doubt)) in events { doubts.note(doubt) } }
         if case .split(.purged(_, isLast: true))? = events.first { held?.handover = nil }
-        screener.onLoop { $0.committed(events) }
+        decider.committed(events)
         for service in services.all { service.committed(events) }
     }
 

@@ -61,7 +61,7 @@ package actor ReportService: ShardService {
     private func admit(_ terms: ReportTerms, of owner: MerchantMode) async throws(Refusal)
         -> ReportRun
     {
-        shard.host.noteInUse(.reports)
+        shard.host.noteInUse(terms.type.feature)
         let now = shard.clock.now(isLive: owner.isLive)
         guard terms.end ?? now <= now.advanced(byMilliseconds: Self.clockSlack) else {
             throw .money(.reportEndsLater)

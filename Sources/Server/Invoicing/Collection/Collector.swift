@@ -142,7 +142,8 @@ struct Collector: Sendable {
         case .outcome(.refused(let refusal, _), _):
             // As with any payment, a caller waits for a link, and is told of a missing rate.
             let isAboutRate = if case .object(.rate) = refusal { true } else { false }
-            guard plan.isAutomatic || !refusal.row.canPass || isAboutRate else { return }
+            guard plan.isAutomatic || !refusal.row.canPass || isAboutRate || refusal.isByControl
+            else { return }
             await errand.commit(.attemptRefused(invoice.id, by: refusal))
         case .outcome: break
         }

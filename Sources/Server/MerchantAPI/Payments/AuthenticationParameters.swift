@@ -182,6 +182,18 @@ extension APIError {
                         + "routing rule excludes it. Nothing was charged. Have the gateway's "
                         + "operator restore the link, or ask the customer for the card again.",
                     code: "payment_method_not_available", param: "payment_method")
+            case .paymentsPaused:
+                .invalid(
+                    "Your payment provider has paused new payments of this account. Nothing was "
+                        + "charged, and the payment method was not declined. Captures, refunds "
+                        + "and disputes still work. Contact your provider.",
+                    code: "payments_paused")
+            case .dailyVolumeReached:
+                .invalid(
+                    "This payment would exceed the account's daily volume. Nothing was charged, "
+                        + "and the payment method was not declined. Try again after midnight UTC, "
+                        + "or ask your payment provider for a higher limit.",
+                    code: "daily_volume_exceeded")
             case .noIdentity:
                 APIError(
                     status: 400, kind: .invalidRequest,

@@ -22,6 +22,7 @@ package struct ReportSheet: Sendable {
     private var csv = CSVWriter()
     /// By reporting category; in the balance summary by its own three.
     private var sums: [Currency: [String: Sum]] = [:]
+    private var fees = FeeStatement()
 
     package init(_ terms: ReportTerms, zone: ZoneOffsets) {
         self.terms = terms
@@ -43,15 +44,15 @@ package struct ReportSheet: Sendable {
         guard terms.currency ?? item.currency == item.currency,
             terms.category ?? item.category == item.category
         else { return }
+        if terms.type == .fees, let transaction = item.transaction { return fees.add(transaction) }
         var group = item.category
         switch terms.type.scope {
-        case .activity: if item.payment == nil { return }
-        case .payouts:
-            if item.payment != nil || item.transaction?.entry.cause.isCarry == true { return }
+        case .activity: if item.isPayout { return }
+        case .payouts: if !item.isPayout { return }
         case .paid, .paidByOne: break
         case .invoices: return
         case .history:
-            group = item.payment == nil ? "payouts" : "activity"
+            group = item.isPayout ? "payouts" : "activity"
             if let start = terms.start, item.transaction?.entry.at ?? start < start {
                 group = "before"
             }
@@ -79,6 +80,7 @@ package struct ReportSheet: Sendable {
     /// Writes the rows of a summary.
     package mutating func finish() {
         guard !terms.type.isItemized else { return }
+        guard terms.type != .fees else { return fees.write(terms.columns, to: &csv) }
         for (currency, groups) in sums.sorted(by: { $0.key.code < $1.key.code }) {
             guard terms.type != .balance else {
                 writeBalance(groups, currency)
