@@ -234,7 +234,7 @@ extension Treasury {
             guard let bank = treasury.sources.first(where: { $0.name == found.terms.bank }) else {
                 return await treasury.inLane { await $0.reportMissingBank(of: found) }
             }
-            // A restored cluster takes a pause before it opens, in place of a hold that it has lost.
+            // A restored cluster takes a pause before it opens, in place of a lost hold.
             if found.state == .pending, treasury.shard.work.pauses(found.terms.owner.merchant) {
                 return
             }

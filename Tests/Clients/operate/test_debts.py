@@ -66,7 +66,7 @@ def test_closing_by_force_holds_the_rest_until_it_is_released(own_demo: Demo) ->
     operate(own_demo, "merchants", "close", "--merchant", shop.id, "--force")
     advance(own_demo, 1)
     assert held_back(shop) == {"review": 900_000}
-    operate(own_demo, "controls", "lift", shop.id, "hold", "--reason", "no disputes")
+    operate(own_demo, "controls", "lift", "hold", "--merchant", shop.id, "--reason", "safe")
     advance(own_demo, 1)
     page = f"/admin/payout-list?merchant={shop.id}&mode=test"
     payouts = wire.send(address(own_demo.nodes[0]["admin"]), "GET", page).json["payouts"]
@@ -84,7 +84,8 @@ def test_a_restore_carries_an_archived_hold_and_a_pause_replaces_a_lost_one(site
     backup = original.back_up()
 
     def hold(merchant: str) -> None:
-        must("controls", "set", merchant, "hold", "--reason", "fraud", *original.asked)
+        why = ["--reason", "fraud"]
+        must("controls", "set", "hold", "--merchant", merchant, *why, *original.asked)
 
     hold(archived)
     copy = lost_after(original, lambda: hold(lost), backup)
@@ -92,8 +93,8 @@ def test_a_restore_carries_an_archived_hold_and_a_pause_replaces_a_lost_one(site
     must("work", "pause", "--merchant", lost, *copy.asked)
     opened(copy)
     assert "Set it again now" in refused(1, "restore", "status", *copy.asked)
-    shown = [must("controls", "show", it, *copy.asked)["controls"] for it in (archived, lost)]
-    assert [[it["reason"] for it in controls] for controls in shown] == [["fraud"], []]
+    shown = [must("controls", "show", "--merchant", it, *copy.asked) for it in (archived, lost)]
+    assert [[it["reason"] for it in page["controls"]] for page in shown] == [["fraud"], []]
 
     must("clock", "advance", "2d", *copy.asked)
     eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))

@@ -33,8 +33,8 @@ struct MerchantsCloseCommand: ParsableCommand {
         let hold = """
 
             Its payouts are held. To see the orders that had begun, and to release the rest:
-              sunny controls show \(closed.id)
-              sunny controls lift \(closed.id) hold --reason TEXT
+              sunny controls show --merchant \(closed.id)
+              sunny controls lift hold --merchant \(closed.id) --reason TEXT
             """
         output.tell(
             closed,
@@ -68,7 +68,7 @@ struct MerchantsReopenCommand: ParsableCommand {
         let open = try node.changeMerchant(.reopen, ClosingInput(merchant: merchant))
         let hold =
             open.controls?.contains("hold") == true
-            ? "\nIts payouts stay held: see sunny controls show \(open.id)" : ""
+            ? "\nIts payouts stay held: see sunny controls show --merchant \(open.id)" : ""
         output.tell(open, "\(open.id) is open; create a new key with sunny keys create\(hold)")
     }
 }
