@@ -56,7 +56,8 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
         if answer.status == 401:
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
-        "adjustments attempts books card-files changes chart debts decisions filings merchant-list "
+        "adjustments attempts books card-files changes chart debts decisions "
+        "fee-statement filings merchant-list "
         "payment payments payout-list payout-overview payouts replica restore-tasks retention "
         "rule-packs sanctions settlement totals"
     )
