@@ -176,7 +176,9 @@ extension Treasury {
                 return false
             }
         }
-        return true
+        // A node that still loads its rates would pass over every merchant with a debt.
+        let hasRates = await shard.decider.converter(nil, isLive: bank.isLive) != nil
+        return hasRates || waited >= Self.patience(isLive: bank.isLive)
     }
 
     /// As much of the balance as is payable. `HeldFunds` explains the rest.
@@ -304,9 +306,11 @@ extension Treasury {
             else { return }
             _ = await shard.proposeCertainly([next.fact(after: payout)])
         case .unknown(let day) where bank.profile == nil && day.advanced(by: 1) < CivilDay(now):
+            let isHeld = await replica.holdsPayouts(of: terms.owner.merchant)
             await report(
                 "\(id)", .missingWithThem, bank, subject: "\(id)",
-                "ordered on \(day), and not confirmed")
+                "ordered on \(day), and not confirmed"
+                    + (isHeld ? "; it is not repeated while payouts are held" : ""))
         // A bank may also stop sending statements.
         case .accepted(let day)
         where day < closed ?? day

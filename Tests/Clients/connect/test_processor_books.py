@@ -157,7 +157,9 @@ def test_a_line_that_comes_too_early_is_booked_later(demo: ProcessorDemo) -> Non
 
 def test_reconcile_does_not_call_different_sums_the_same(demo: ProcessorDemo) -> None:
     Merchant(demo, "manual").pay(2700, currency="eur")
-    assert "The sums can differ" in demo.tell("reconcile", "--wait", "60")
+    said = demo.tell("reconcile", "--wait", "60")
+    assert re.search(r"eur +captured: theirs - ours +-2700 +in no file or batch yet", said)
+    assert "The sums differ as listed above" in said
     settle(demo, demo.processor("adyen"))
 
 
@@ -389,6 +391,14 @@ def test_money_that_the_processor_pays_the_merchant_is_never_paid_again(
     assert v1.balance_transactions.list().data == v1.payouts.list().data == []
     with pytest.raises(stripe.InvalidRequestError, match="Insufficient funds"):
         v1.payouts.create({"amount": 100, "currency": "chf"})
+    hold = ("hold", "--merchant", v1.accounts.retrieve_current().id, "--reason", "a review")
+    [beyond] = operate(demo, "controls", "set", *hold)["out_of_reach"]
+    operate(demo, "controls", "lift", *hold)
+    assert (beyond["link"], beyond["amounts"]) == (own.id, [{"amount": 8000, "currency": "chf"}])
+    hold = ("hold", "--merchant", v1.accounts.retrieve_current().id, "--reason", "a review")
+    [beyond] = operate(demo, "controls", "set", *hold)["out_of_reach"]
+    operate(demo, "controls", "lift", *hold)
+    assert (beyond["link"], beyond["amounts"]) == (own.id, [{"amount": 8000, "currency": "chf"}])
 
 
 @pytest.fixture

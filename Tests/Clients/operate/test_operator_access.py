@@ -56,7 +56,9 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
         if answer.status == 401:
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
-        "adjustments attempts books card-files changes chart debts decisions "
+        "adjustments attempts books card-files changes chart controls "
+        "controls "
+        "debts decisions "
         "fee-statement filings merchant-list "
         "payment payments payout-list payout-overview payouts replica restore-tasks retention "
         "rule-packs sanctions settlement totals"
@@ -186,7 +188,7 @@ def test_groups_give_roles(shared: Shared, payment: str) -> None:
         assert session.call("cluster")["is_reached"]
         found = session.send("payments", {"text": payment})
         assert (found.status, payment.encode() in found.body) == (search, search == 200)
-        for page in ("merchant-list", "payout-overview", "card-files", "restore"):
+        for page in "merchant-list payout-overview card-files restore exposure controls".split():
             assert session.send(page).status == search
         assert {session.send(path, {}).status for path in ("plan", "change", "run")} == {change}
         session.call("sign-out", {})

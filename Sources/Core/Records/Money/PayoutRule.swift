@@ -27,6 +27,10 @@ public struct PayoutRule: Sendable {
             max(0, books.payable(reserved: inFlight) - withholding.kept(in: books))
         }
 
+        fileprivate var isWithheld: Bool {
+            books[.merchantReserve] != 0 || withholding.kept(in: books) > 0
+        }
+
         fileprivate func money(_ amount: Int64) -> Money {
             Money(minorUnits: amount, currency: currency)
         }
@@ -96,7 +100,7 @@ public struct PayoutRule: Sendable {
         let amount = payout.terms.amount
         // A later refund or dispute alone stops nothing, while pending sales cover it.
         guard let place = funds.firstIndex(where: { $0.currency == amount.currency }),
-            !debts.isEmpty || funds[place].withholding.kept(in: funds[place].books) > 0
+            !debts.isEmpty || funds[place].isWithheld
         else { return .order }
         var without = self
         for entry in canceled.ledger[payout.ledger.count...] {

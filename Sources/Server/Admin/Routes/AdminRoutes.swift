@@ -63,6 +63,7 @@ package enum AdminRoutes {
             await $0.node.pages.page($1["page"] ?? "", of: $1["node"] ?? "")
         },
         .page("plan", planAccess) { JSON.line(await PlanPage($0.node, $1)) },
+        .page("postings", .closed) { JSON.line(await PostingsPage($0.node, $1)) },
         .page("ranges", .open) { JSON.line(await RangesPage($0.node, $1)) },
         .page("rates", .open) { host, _ in JSON.line(await RatesPage(host.node)) },
         .page("release", .open) { host, _ in await ReleasePage(host.node).map(JSON.line) },
@@ -132,10 +133,12 @@ package enum AdminRoutes {
         PeerPage("traps", .open) { host, _ in Array(host.trapTexts.utf8) },
     ]
 
-    /// The plan of an action on a break or a debt names its merchant and amount.
+    /// The plan of an action on a break, a debt or a control names its merchant and amount.
     private static let planAccess = AdminPage.Access { parameters, signsReads in
         signsReads
-            && ["settlement/", "debts/"].contains { parameters["change"]?.hasPrefix($0) == true }
+            && ["settlement/", "debts/", "controls/"].contains {
+                parameters["change"]?.hasPrefix($0) == true
+            }
     }
 
     private static let peerAccess = AdminPage.Access { parameters, signsReads in

@@ -78,6 +78,9 @@ struct Closing {
 }
 
 extension MerchantCommand {
+    /// Such a command is an operator's. A merchant must not keep it out by filling its own queue.
+    var changesAccount: Bool { if case .object(.account) = self { true } else { false } }
+
     /// Whether a page can begin business with it, without a key of the account.
     var beginsBusiness: Bool {
         switch self {

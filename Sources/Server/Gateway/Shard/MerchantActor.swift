@@ -65,7 +65,9 @@ package actor MerchantActor: LoopActor {
     }
 
     func reserveKey(for request: MerchantRequest) async -> CommandReply {
-        guard activeCount < Self.activeCountMax else { return .failure(.overloaded) }
+        guard activeCount < Self.activeCountMax || request.command.changesAccount else {
+            return .failure(.overloaded)
+        }
         activeCount += 1
         defer { activeCount -= 1 }
         let mark = shard.work.begin(.command(request))

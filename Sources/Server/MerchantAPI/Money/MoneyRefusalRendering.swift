@@ -28,7 +28,8 @@ extension CommandDraft {
             .invalid(
                 "Insufficient funds for a payout of \(amount.formatted): "
                     + Money(minorUnits: payable, currency: amount.currency).roundedDown.formatted
-                    + " can be paid out now. See /v1/balance.", code: "balance_insufficient",
+                    + " can be paid out now. See /v1/balance; the console's page Balance "
+                    + "explains money that is held back.", code: "balance_insufficient",
                 param: "amount")
         default: nil
         }
