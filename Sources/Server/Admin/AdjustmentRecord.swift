@@ -17,8 +17,9 @@ public struct AdjustmentRecord: Codable, Hashable, Sendable {
     init(_ adjustment: Adjustment) {
         id = adjustment.stem.text(prefix: "ad_")
         subjects = adjustment.isVoid ? [] : adjustment.subjects
-        // No source has moved a fee that goes back.
-        amount = adjustment.from == .fees ? 0 : adjustment.amount.minorUnits
+        // No source has moved a fee that goes back, a reserve, or a merchant's debt.
+        let isOwn = adjustment.from == .fees || adjustment.isReserve || adjustment.endsDebt
+        amount = isOwn ? 0 : adjustment.amount.minorUnits
         currency = adjustment.amount.currency.code
         writtenOff = adjustment.to == .losses ? amount : 0
         undone = adjustment.undone?.text(prefix: "ad_")

@@ -20,6 +20,13 @@ package struct PayoutPlanPage: Codable, Sendable {
         package let currency: String
         package let reason: String
         package let words: String
+        /// The earliest first; left out where no part has a date.
+        package let releases: [Release]?
+    }
+
+    package struct Release: Codable, Sendable {
+        package let amount: Int64
+        package let day: String
     }
 
     package let schedule: String
@@ -49,10 +56,12 @@ package struct PayoutPlanPage: Codable, Sendable {
         self.init(plan)
         hasBank = MoneyOperations(node).sources.contains { $0.isBank && $0.isLive == owner.isLive }
         do throws(MoneyObstacle) {
-            heldBack = try await MoneyOperations(node).heldFunds(of: owner)?.map {
-                Held(
-                    amount: $0.amount.minorUnits, currency: $0.amount.currency.code,
-                    reason: $0.reason.rawValue, words: $0.reason.words)
+            heldBack = try await MoneyOperations(node).heldFunds(of: owner)?.map { held in
+                let releases = held.releases.map { Release(amount: $0.amount, day: "\($0.day)") }
+                return Held(
+                    amount: held.amount.minorUnits, currency: held.amount.currency.code,
+                    reason: held.reason.rawValue, words: held.reason.words,
+                    releases: releases.isEmpty ? nil : releases)
             }
         } catch {
             return nil

@@ -17,6 +17,15 @@ enum HeldFundsAnswer {
             writer.member("currency", one.amount.currency.code)
             writer.member("reason", one.reason.rawValue)
             writer.member("words", one.reason.words)
+            guard !one.releases.isEmpty else { return }
+            writer.array("releases") { writer in
+                for release in one.releases {
+                    writer.object { writer in
+                        writer.member("amount", release.amount)
+                        writer.member("day", release.day.description)
+                    }
+                }
+            }
         }
     }
 }

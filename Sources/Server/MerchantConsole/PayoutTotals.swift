@@ -21,7 +21,7 @@ struct PayoutTotals: Sendable {
         case adjustments
     }
 
-    /// `carried` was held back for refunds, is a fraction that could not be paid, or is from before
+    /// `carried` was held back or reserved, is a fraction that could not be paid, or is from before
     /// balance transactions.
     static let names = Line.allCases.dropLast().map(\.rawValue) + ["carried", "adjustments"]
 
@@ -57,8 +57,7 @@ struct PayoutTotals: Sendable {
     }
 
     fileprivate mutating func add(_ page: [BalanceTransaction], hasMore: Bool) {
-        for transaction in page where !transaction.entry.cause.isCarry {
-            let entry = transaction.entry
+        for entry in page.map(\.entry) where !entry.cause.isCarry && !entry.movesReserve {
             let line: Line =
                 switch entry.cause {
                 case .charge, .captureReturned, .settlement(.capture): .charges

@@ -9,6 +9,7 @@ from support.console import join
 from support.demo import Demo, run
 from support.hooks import hook_server
 from support.money import Merchant, advance, breaks, operate
+from support.reports import ACTIVITY, report
 from support.waiting import eventually
 
 
@@ -115,6 +116,59 @@ def test_a_pending_refund_holds_back_only_its_own_amount(own_demo):
     paid = {it.type: it.net for it in shop.transactions(payout=later.id)}
     assert paid == {"payout_minimum_balance_release": 500, "refund": -500, "charge": 1000}
     assert (later.amount, shop.balance(), shop.plan()["held_back"]) == (1000, (0, 0), [])
+    check_reports(shop)
+
+
+def check_reports(shop):
+    """Each transaction is in one of the two itemized reports."""
+    activity, payouts = report(shop, ACTIVITY), report(shop, "payouts.itemized.3")
+    assert {row["reporting_category"] for row in payouts} == {"payout"}
+    listed = sorted(row["balance_transaction_id"] for row in activity + payouts)
+    assert listed == sorted(it.id for it in shop.transactions())
+
+
+def control(shop, action, *terms):
+    operate(shop.demo, "controls", action, *terms, "--merchant", shop.id, "--reason", "a secret")
+
+
+def test_a_delay_and_a_rolling_reserve_pay_on_their_days(own_demo):
+    shop = Merchant(own_demo)
+    control(shop, "set", "delay", "--period", "2d")
+    control(shop, "set", "rolling-reserve", "--basis-points", 1000, "--period", "3d")
+    account = shop.v1.accounts.retrieve_current()
+    assert account.settings.payouts.schedule.delay_days == 2
+    assert account.payouts_enabled and "a secret" not in str(account)
+    shop.v1.refunds.create({"payment_intent": shop.pay(12_000).id, "amount": 2000})
+    advance(own_demo, 1)
+    assert (shop.balance(), shop.payouts()) == ((0, 8970), [])
+    assert held_back(shop) == [(1000, "reserve"), (8970, "delay")]
+    promised = sorted((it["releases"][0]["day"], it["amount"]) for it in shop.plan()["held_back"])
+    with pytest.raises(stripe.InvalidRequestError):
+        shop.v1.payouts.create({"amount": 1, "currency": "usd"})
+
+    advance(own_demo, 1)
+    advance(own_demo, 1)
+    payouts = shop.payouts()[::-1]
+    assert [(time.strftime("%F", time.gmtime(it.created)), it.amount) for it in payouts] == promised
+    assert [{it.type: it.net for it in shop.transactions(payout=one.id)} for one in payouts] == [
+        {"charge": 11_970, "refund": -2000, "reserve_hold": -1000},
+        {"reserve_release": 1000},
+    ]
+    check_reports(shop)
+
+
+def test_a_fixed_reserve_pays_for_a_dispute_and_ends_when_it_is_lifted(own_demo):
+    shop = funded(own_demo)
+    control(shop, "set", "fixed-reserve", "--amount", "usd:50000")
+    eventually(lambda: shop.balance() == (0, 0))
+    shop.disputed(2030)
+    eventually(lambda: shop.balance() == (2000, 0))
+    assert [it.net for it in shop.transactions(type="reserve_release")] == [3530]
+    advance(own_demo, 1)
+    assert shop.balance() == (0, 0)
+    assert (8470, "reserve") in held_back(shop)
+    control(shop, "lift", "fixed-reserve")
+    eventually(lambda: shop.balance() == (0, 8470))
 
 
 def test_a_payout_by_hand_is_made_once_and_can_be_canceled(own_demo):

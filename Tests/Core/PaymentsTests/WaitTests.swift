@@ -20,6 +20,7 @@ struct WaitTests {
         case .days(let count): "\(count) days"
         case .overdueDays: "`overdue_days`"
         case .atOnce: "at once"
+        case .terms: "its terms"
         }
     }
 
@@ -57,6 +58,7 @@ struct WaitTests {
         case .openDisputes: .dispute
         case .review: .review
         case .restore: .restore
+        case .reserve, .delay: .reserve
         case .noBankAccount: .bankAccount
         // A fraction goes with later sales, and a cluster without a bank makes no payouts.
         case .fraction, .noBank: nil
@@ -68,6 +70,7 @@ struct WaitTests {
         case .acquirerReceivable, .merchantPending: .settlement
         case .merchantAvailable: .bankAccount
         case .disputeHold: .dispute
+        case .merchantReserve: .reserve
         case .payoutInTransit: .payout
         // The rest of it is in open breaks.
         case .suspense: .surplus

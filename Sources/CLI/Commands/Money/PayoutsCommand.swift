@@ -70,7 +70,10 @@ struct PayoutsCommand: ParsableCommand {
             table.add(one.currency ?? "any", "…\(one.endsIn)", one.holder, day)
         }
         var held = TextTable("AMOUNT", "CURRENCY", "IS HELD BACK")
-        for one in plan.heldBack ?? [] { held.add("\(one.amount)", one.currency, one.words) }
+        for one in plan.heldBack ?? [] {
+            let next = one.releases?.first.map { "; \($0.amount) is released on \($0.day)" }
+            held.add("\(one.amount)", one.currency, one.words + (next ?? ""))
+        }
         let schedule =
             plan.hasBank == false
             ? "No payouts are made in \(mode) mode, because the cluster has no bank in that mode. "

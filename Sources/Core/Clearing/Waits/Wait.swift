@@ -8,7 +8,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
     // Of the treasury.
     case transfer, departure, order, payout, review
     case bankAccount = "bank account"
-    case restore
+    case restore, reserve
 
     public enum Deadline: Hashable, Sendable {
         /// The link's `answer_timeout`, or the next leader, gives the request up.
@@ -23,6 +23,8 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
         case overdueDays
         /// Its break or alert begins with it, and an operator ends it.
         case atOnce
+        /// The merchant's `ReserveTerms` give the day, or an operator lifts them.
+        case terms
     }
 
     /// A processor's reports come within three working days, and a weekend with holidays has four
@@ -41,6 +43,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
         case .capture, .refund, .close, .surplus, .order, .payout: .days(Self.silentDayCount)
         case .transfer: .days(Transfer.overdueDayCount)
         case .dispute: .days(Self.disputeDayCount)
+        case .reserve: .terms
         case .settlement: .overdueDays
         case .proof, .refusedSurplus, .departure, .review, .bankAccount, .restore: .atOnce
         }

@@ -1,37 +1,42 @@
 public import Primitives
 
 extension LedgerBalances: BinaryCodable {
-    /// In place of the count: all accounts, each with its pending sum. Before version 12 of the
-    /// cluster the later accounts have none.
-    private static let wholeForm = 105
+    /// Added to the count where all accounts have a pending sum. Before version 12 of the cluster
+    /// the later accounts have none.
+    private static let wholeForm = 90
+    /// Comes before the count, with the opening sums.
+    private static let openedForm = 1
 
     public func encode(to writer: inout ByteWriter) {
-        guard pending[LedgerAccount.firstCount...].allSatisfy({ $0 == 0 }) else {
-            writer.fields(UInt64(Self.wholeForm))
-            for sum in posted + pending { writer.fields(sum) }
-            return
+        if let opened { writer.fields(Self.openedForm, opened) }
+        var count = LedgerAccount.count
+        while count > LedgerAccount.firstCount, posted[count - 1] == 0, pending[count - 1] == 0 {
+            count -= 1
         }
-        let isShort = posted[LedgerAccount.firstCount...].allSatisfy { $0 == 0 }
-        let count = isShort ? LedgerAccount.firstCount : LedgerAccount.count
-        writer.fields(UInt64(count))
+        if count > LedgerAccount.firstCount { count = max(count, LedgerAccount.secondCount) }
+        let isWhole = pending[LedgerAccount.firstCount..<count].contains { $0 != 0 }
+        writer.fields(UInt64(isWhole ? Self.wholeForm + count : count))
         for sum in posted[..<count] { writer.fields(sum) }
-        for sum in pending[..<LedgerAccount.firstCount] { writer.fields(sum) }
+        for sum in pending[..<(isWhole ? count : LedgerAccount.firstCount)] { writer.fields(sum) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self.init()
         let start = reader.offset
-        let count = try reader.readInteger(Int.self)
-        if count == Self.wholeForm {
-            for index in posted.indices { posted[index] = try reader.field() }
-            for index in pending.indices { pending[index] = try reader.field() }
-            return
+        var form = try reader.readInteger(Int.self)
+        if form == Self.openedForm {
+            opened = try reader.field([Int64].self)
+            form = try reader.readInteger(Int.self)
         }
-        guard count == LedgerAccount.firstCount || count == LedgerAccount.count else {
-            throw .invalid(what: "ledger accounts", offset: start)
-        }
+        let count = form > Self.wholeForm ? form - Self.wholeForm : form
+        guard
+            form == LedgerAccount.firstCount
+                || (LedgerAccount.secondCount...LedgerAccount.count).contains(count)
+        else { throw .invalid(what: "ledger accounts", offset: start) }
         for index in 0..<count { posted[index] = try reader.field() }
-        for index in 0..<LedgerAccount.firstCount { pending[index] = try reader.field() }
+        for index in 0..<(form == count ? LedgerAccount.firstCount : count) {
+            pending[index] = try reader.field()
+        }
     }
 }
 

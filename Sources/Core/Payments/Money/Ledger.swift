@@ -37,7 +37,12 @@ public enum LedgerAccount: UInt8, Hashable, Sendable, CaseIterable {
     /// Moved by lines that became breaks.
     case suspense = 14
 
-    static let count = 15
+    /// Owed to the merchant, and kept against refunds and disputes. From version 26 on.
+    case merchantReserve = 15
+
+    static let count = 16
+    /// The accounts of books before version 26.
+    static let secondCount = 15
     /// The accounts of books that have no others.
     static let firstCount = 8
 }
@@ -269,6 +274,9 @@ public struct LedgerEntry: Hashable, Sendable {
         }
     }
 
+    /// Whether it only moves money between the merchant's balance and its reserve.
+    public var movesReserve: Bool { sum(of: .merchantReserve) != 0 }
+
     /// `merchantNet` before the fee.
     public var merchantGross: Int64 { merchantNet + fee }
 
@@ -296,6 +304,9 @@ public enum SettlementItem: Hashable, Sendable {
 public struct LedgerBalances: Hashable, Sendable {
     var posted = [Int64](repeating: 0, count: LedgerAccount.count)
     var pending = [Int64](repeating: 0, count: LedgerAccount.count)
+    /// The posted sums before the first entry that the posting log has, without the last zeros. Nil
+    /// until that entry, and so before version 26 of the cluster.
+    var opened: [Int64]?
 
     public init() {}
 
@@ -310,6 +321,18 @@ public struct LedgerBalances: Hashable, Sendable {
 
     /// Debits minus credits of an account among the pending, in minor units.
     public func pending(_ account: LedgerAccount) -> Int64 { pending[Int(account.rawValue)] }
+
+    /// The part of an account's posted sum that the posting log lacks. It never changes once the
+    /// shard has that log.
+    public func opening(_ account: LedgerAccount) -> Int64 {
+        (opened ?? posted).dropFirst(Int(account.rawValue)).first ?? 0
+    }
+
+    /// Says that all further entries are in the posting log too.
+    public mutating func itemize() {
+        guard case nil = opened else { return }
+        opened = posted.lastIndex { $0 != 0 }.map { Array(posted[...$0]) } ?? []
+    }
 
     /// Adds an entry. A sum beyond Int64 stops the process, as the books would be wrong.
     public mutating func post(_ entry: LedgerEntry, to accounts: (LedgerAccount) -> Bool) {
@@ -329,11 +352,11 @@ public struct LedgerBalances: Hashable, Sendable {
         }
     }
 
-    /// The merchant's balance in minor units: pending and available, including unacknowledged
+    /// The merchant's balance in minor units: pending, available and reserved, with unacknowledged
     /// movements; negative for a debt. A sum beyond Int64 gives its lowest value.
     public var merchantBalance: Int64 {
         var debits: Int64 = 0
-        for account in [LedgerAccount.merchantPending, .merchantAvailable] {
+        for account in [LedgerAccount.merchantPending, .merchantAvailable, .merchantReserve] {
             for sum in [self[account], pending(account)] {
                 let (next, overflow) = debits.addingReportingOverflow(sum)
                 guard !overflow else { return .min }
@@ -346,7 +369,8 @@ public struct LedgerBalances: Hashable, Sendable {
     /// The largest payout, in minor units: the available balance, less refunds that pending sales
     /// do not cover.
     public func payable(reserved: Int64) -> Int64 {
-        max(0, min(-self[.merchantAvailable], max(0, merchantBalance) - reserved))
+        let free = max(0, merchantBalance) + self[.merchantReserve]
+        return max(0, min(-self[.merchantAvailable], free - reserved))
     }
 
     /// Debits minus credits over all accounts, posted and pending: both zero over all books of a
@@ -359,7 +383,9 @@ extension LedgerAccount {
     /// True for the accounts that each merchant has; the others belong to the shard.
     public var belongsToMerchant: Bool {
         switch self {
-        case .merchantPending, .merchantAvailable, .disputeHold, .payoutInTransit: true
+        case .merchantPending, .merchantAvailable, .merchantReserve, .disputeHold,
+            .payoutInTransit:
+            true
         case .acquirerReceivable, .fees, .losses, .bank, .processorClearing, .processorBalance,
             .processorFees, .processorReserve, .carried, .conversion, .suspense:
             false

@@ -11,7 +11,7 @@ public struct LedgerPostings: Hashable, Sendable {
 
     public init() {}
 
-    mutating func append(_ account: LedgerAccount, debit: Int64) {
+    package mutating func append(_ account: LedgerAccount, debit: Int64) {
         precondition(count < Self.countMax, "an entry of more than \(Self.countMax) postings")
         debits[count] = debit
         accounts[count] = account

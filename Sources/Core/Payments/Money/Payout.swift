@@ -12,7 +12,7 @@ public import Primitives
 //  unknown accepted  return   failed    in transit → available
 //  paid              return   failed    bank       → available
 //
-// A scheduled payout that leaves money for pending refunds has two more entries, which cancel each
+// A scheduled payout that leaves money in the balance has two more entries, which cancel each
 // other: `held` is the last transaction of its period, and `released` the first of the next.
 //
 // A bank that repeats itself changes nothing. Every other pair is a refusal. An unknown payout is

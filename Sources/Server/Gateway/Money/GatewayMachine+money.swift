@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Payments
 import Primitives
@@ -18,6 +19,7 @@ extension GatewayMachine {
     ) {
         let (owner, settled) = (MerchantMode(scope), scope.settlementCurrency)
         keys.append(.merchantBooks(scope, in: group))
+        keys.append(PostingLog.head(isLive: scope.isLive, in: group))
         if let link = scope.link {
             keys.append(.books(owner, scope.currency, with: link, in: group))
             if settled != scope.currency {
@@ -26,8 +28,13 @@ extension GatewayMachine {
         }
         if events.contains(where: { $0.mayChangeAvailable }) {
             keys.append(.purse(owner, settled, in: group))
+            keys.append(accountKey(of: owner, group))
         }
         SurplusBooks.addKeys(of: events, scope, group, to: &keys)
+    }
+
+    private static func accountKey(of owner: MerchantMode, _ group: GroupID) -> AggregateKey {
+        .record(RecordID(.account, owner.merchant.stem), in: group)
     }
 
     static func keys(of payout: PayoutTerms, _ group: GroupID) -> [AggregateKey] {
@@ -36,6 +43,7 @@ extension GatewayMachine {
             .books(owner, currency, in: group),
             .books(owner, currency, with: payout.bank, in: group),
             .purse(owner, currency, in: group),
+            PostingLog.head(isLive: owner.isLive, in: group),
         ]
     }
 
@@ -45,6 +53,7 @@ extension GatewayMachine {
             .books(owner, adjustment.amount.currency, with: adjustment.link, in: group),
             .books(owner, currency, with: adjustment.link, in: group),
             .books(owner, currency, in: group), .purse(owner, currency, in: group),
+            PostingLog.head(isLive: owner.isLive, in: group),
         ]
     }
 
@@ -54,10 +63,8 @@ extension GatewayMachine {
         let link = adjustment.link
         func postToLink(_ entry: LedgerEntry?, in currency: Currency) {
             guard let entry else { return }
-            let key = AggregateKey.books(adjustment.owner, currency, with: link, in: context.group)
-            var books = LedgerBalances(table.take(key))
-            books.post(entry) { _ in true }
-            table.set(key, .books(books, owner: "link:\(link)"))
+            let subject = PostingSubject(.adjustment(adjustment))
+            post([entry], of: subject, adjustment.owner, toLink: link, currency, context, &table)
         }
         postToLink(adjustment.exchange, in: adjustment.amount.currency)
         guard adjustment.to.belongsToMerchant, !adjustment.isVoid else {
@@ -77,11 +84,26 @@ extension GatewayMachine {
         else {
             return post(payment.ledger[place...], of: source, with: scope.link, context, &table)
         }
-        let key = AggregateKey.books(source.owner, scope.currency, with: link, in: context.group)
-        var books = LedgerBalances(table.take(key))
-        for entry in converted { books.post(entry.presented) { _ in true } }
-        table.set(key, .books(books, owner: "link:\(link)"))
+        post(
+            converted.lazy.map { $0.presented }, of: PostingSubject(payment), source.owner,
+            toLink: link, scope.currency, context, &table)
         post(converted.map(\.settled)[...], of: source, with: link, context, &table)
+    }
+
+    /// Posts entries to the books with the link alone.
+    static func post(
+        _ entries: some Collection<LedgerEntry>, of subject: PostingSubject, _ owner: MerchantMode,
+        toLink link: String, _ currency: Currency, _ context: EntryContext, _ table: inout Table
+    ) {
+        let key = AggregateKey.books(owner, currency, with: link, in: context.group)
+        var (books, name) = take(key, "link:\(link)", &table)
+        if PostingLog.record(
+            entries, of: subject, with: link, in: currency, isLive: owner.isLive, context, &table)
+        {
+            books.itemize()
+        }
+        for entry in entries { books.post(entry) { _ in true } }
+        table.set(key, .books(books, owner: name))
     }
 
     /// Posts entries to the merchant's books and to those with the link or bank.
@@ -95,8 +117,17 @@ extension GatewayMachine {
         let merchantKey = AggregateKey.books(owner, currency, in: context.group)
         let linkKey = AggregateKey.books(owner, currency, with: link, in: context.group)
         var (merchant, merchantName) = take(merchantKey, owner.merchant.description, &table)
-        var (own, linkName) = take(linkKey, "link:\(link)", &table)
+        // A reserve moves within the merchant's books.
+        let hasLink = if case .adjustment(let move) = source { !move.isReserve } else { true }
+        var (own, linkName) = hasLink ? take(linkKey, "link:\(link)", &table) : (.init(), owner: "")
         let totals = (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal)
+        if PostingLog.record(
+            entries, of: PostingSubject(source), with: link, in: currency, isLive: owner.isLive,
+            context, &table)
+        {
+            merchant.itemize()
+            own.itemize()
+        }
         for entry in entries {
             merchant.post(entry) { $0.belongsToMerchant }
             own.post(entry) { !$0.belongsToMerchant }
@@ -107,13 +138,31 @@ extension GatewayMachine {
         table.set(merchantKey, .books(merchant, owner: merchantName))
         table.set(linkKey, .books(own, owner: linkName))
         guard context.testLead != nil else { return }
+        var available: [BalanceTransaction] = []
         for transaction in source.transactions where transaction.isChanged(by: entries) {
             let isPending = transaction.availableSince == nil
             let line = transaction.line(
                 in: owner.listText, awaiting: isPending ? link : nil, context)
             store(.transaction(line), context.group, &table)
-            if !isPending { makeAvailable(transaction, merchant, context, &table) }
+            guard !isPending else { continue }
+            makeAvailable(transaction, merchant, context, &table)
+            available.append(transaction)
         }
+        keep(available, context.group, &table)
+    }
+
+    /// Counts a payment's newly available transactions for its merchant's reserve and delay.
+    private static func keep(_ new: [BalanceTransaction], _ group: GroupID, _ table: inout Table) {
+        guard let source = new.first?.source, case .payment = source,
+            case .record(.account(let account)) = table[accountKey(of: source.owner, group)],
+            case .money(.purse(var purse)) = table[.purse(source.owner, source.currency, in: group)]
+        else { return }
+        let terms = account.controls.reserveTerms
+        guard terms.rolling != nil || terms.delayDayCount > 0 || !purse.sales.isEmpty else {
+            return
+        }
+        purse.sales.add(new, under: terms)
+        store(.purse(purse), group, &table)
     }
 
     /// Books that the caller sets next, and their owner, which follows from the key.
@@ -142,7 +191,9 @@ extension GatewayMachine {
             let line = transaction.line(in: purse.list, awaiting: nil, context)
             store(.share(line), context.group, &table)
         }
-        purse.hasFunds = books[.merchantAvailable] < 0
+        purse.hasFunds = books[.merchantAvailable] < 0 || books[.merchantReserve] != 0
+        // The reserve is reviewed before the event, and covers the negative balance.
+        if books[.merchantAvailable] > 0, books[.merchantReserve] < 0 { purse.isUntold = true }
         if transaction.entry.merchantNet > 0, !transaction.entry.cause.isCarry {
             purse.isUntold = true
         }

@@ -10,6 +10,8 @@ struct ShownAccount: Sendable {
     var created: Timestamp?
     var plan: PayoutPlan?
     var arePayoutsHeld = false
+    var arePaymentsPaused = false
+    var delayDayCount: Int64 = 0
     var logo: FileID?
     var profile = MerchantProfile()
     var settlement: SettlementTerms?
@@ -20,6 +22,8 @@ extension ShownAccount {
         self.init(id: account.id, name: account.settings.name, created: account.created, plan: plan)
         profile = account.settings.profile
         settlement = account.settings.settlement
+        arePaymentsPaused = account.controls.pausesPayments
+        delayDayCount = account.controls.reserveTerms.delayDayCount
     }
 }
 
@@ -43,7 +47,7 @@ extension JSONWriter {
             writer.member("name", name.isEmpty ? nil : name)
             writer.null("url")
         }
-        member("charges_enabled", true)
+        member("charges_enabled", !account.arePaymentsPaused)
         if !account.profile.isEmpty { company(of: account.profile) }
         if let country = account.profile.country { member("country", country.code) }
         member("created", account.created?.seconds)
@@ -76,7 +80,7 @@ extension JSONWriter {
                 writer.object("payouts") { writer in
                     writer.member("debit_negative_balances", false)
                     writer.object("schedule") { writer in
-                        writer.member("delay_days", 1)
+                        writer.member("delay_days", max(1, account.delayDayCount))
                         writer.member("interval", schedule.rawValue)
                         if schedule == .monthly { writer.member("monthly_anchor", 1) }
                         if schedule == .weekly { writer.member("weekly_anchor", "monday") }

@@ -124,7 +124,7 @@ components:
           type: string
           enum: [charge, charge_failure, refund, refund_failure, dispute, dispute_reversal, payout,
             payout_reversal, payout_minimum_balance_hold, payout_minimum_balance_release,
-            other_adjustment]
+            other_adjustment, risk_reserved_funds]
         source:
           anyOf:
             - $ref: "#/components/schemas/DisputeId"
@@ -140,7 +140,8 @@ components:
         type:
           type: string
           enum: [charge, refund, refund_failure, adjustment, payout, payout_cancel, payout_failure,
-            payout_minimum_balance_hold, payout_minimum_balance_release, payment_failure_refund]
+            payout_minimum_balance_hold, payout_minimum_balance_release, payment_failure_refund,
+            reserve_hold, reserve_release]
 
     ExpandableBalanceTransaction:
       description: Null until money has moved.

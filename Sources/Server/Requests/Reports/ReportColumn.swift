@@ -33,6 +33,12 @@ package struct ReportItem: Sendable {
         if case .payment(let payment)? = transaction?.source { payment } else { nil }
     }
 
+    /// Whether it is a payout or its reversal. All else is activity.
+    var isPayout: Bool {
+        guard let cause = transaction?.entry.cause, case .payout = cause else { return false }
+        return !cause.isCarry
+    }
+
     fileprivate var charge: Attempt? {
         if case .charge(let attempt, _)? = transaction?.subject { return attempt }
         return payment?.attempts.last

@@ -5,7 +5,7 @@ import { LIVE_MS, useGet } from "../api/useGet";
 import { Export } from "../parts/Export";
 import { Paged, useFilter, usePaged } from "../parts/Paged";
 import { money } from "../parts/values";
-import { HeldFunds } from "./HeldFunds";
+import { HeldFunds, Releases } from "./HeldFunds";
 import { PayOut } from "./PayOut";
 import { TransactionTable } from "./TransactionTable";
 
@@ -67,6 +67,7 @@ export function BalancePage(): JSX.Element {
       >
         <Paged from={list}>{(rows) => <TransactionTable rows={rows} />}</Paged>
       </Card>
+      <Releases />
     </Page>
   );
 }

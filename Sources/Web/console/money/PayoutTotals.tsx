@@ -10,7 +10,7 @@ const LINES = [
   ["fees", "Fees"],
   ["other_payouts", "Manual and returned payouts"],
   ["adjustments", "Adjustments"],
-  ["carried", "Carried over"],
+  ["carried", "Carried over or reserved"],
 ] as const;
 
 type Totals = Record<typeof LINES[number][0] | "count", number>;
