@@ -149,6 +149,7 @@ let core = layer(
         room("Resilience", ["Primitives"]),
         room("PeerWire", ["Primitives"]),
         room("Topology", ["Primitives"]),
+        room("Accounting", ["Clearing", "Payments", "Primitives", "Topology"]),
         room("Renewal", ["Primitives"]),
         room("Keyring", ["Primitives"]),
         room("Routing", ["Payments", "Primitives"]),
@@ -309,8 +310,9 @@ let server = layer(
         room(
             "Insight",
             [
-                "Cluster", "Environment", "Filings", "Gateway", "Lake", "Payments", "Primitives",
-                "Queries", "Records", "Risk", "StateStore", "Topology", "Treasury",
+                "Accounting", "Clearing", "Cluster", "Environment", "Filings", "Gateway", "Lake",
+                "Links", "Packs", "Payments", "Primitives", "Queries", "Records", "Risk",
+                "StateStore", "Topology", "Treasury",
             ]),
         room(
             "Lifecycle",
@@ -386,14 +388,14 @@ let server = layer(
         room(
             "Node",
             [
-                "AdyenConnector", "Archive", "CardFiles", "Clearing", "Cluster", "Connectors",
-                "DebitLink", "Deliveries", "Dialects", "EdgeWire", "Environment", "Firewall",
-                "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight", "Invoicing",
-                "Journal", "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI", "MerchantConsole",
-                "Mover", "Packs", "PayerPages", "Payments", "PaystackConnector", "PixConnector",
-                "Primitives", "Queries", "Raft", "Records", "Recovery", "Sanctions", "Setups",
-                "StateStore", "StoredCards", "StripeConnector", "Telemetry", "Topology", "Treasury",
-                "Vault", "WebLink", "WebWire",
+                "Accounting", "AdyenConnector", "Archive", "CardFiles", "Clearing", "Cluster",
+                "Connectors", "DebitLink", "Deliveries", "Dialects", "EdgeWire", "Environment",
+                "Firewall", "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Insight",
+                "Invoicing", "Journal", "Keyring", "Law", "Lifecycle", "Links", "MerchantAPI",
+                "MerchantConsole", "Mover", "Packs", "PayerPages", "Payments", "PaystackConnector",
+                "PixConnector", "Primitives", "Queries", "Raft", "Records", "Recovery", "Sanctions",
+                "Setups", "StateStore", "StoredCards", "StripeConnector", "Telemetry", "Topology",
+                "Treasury", "Vault", "WebLink", "WebWire",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
@@ -430,9 +432,9 @@ let server = layer(
         room(
             "Admin",
             [
-                "AdminWire", "Archive", "CardFiles", "CardText", "Clearing", "Cluster",
-                "ConfigText", "Connectors", "Environment", "Filings", "Firewall", "Gateway",
-                "ISO8583Connector", "Insight", "Keyring", "Law", "Lifecycle", "Links",
+                "Accounting", "AdminWire", "Archive", "CardFiles", "CardText", "Clearing",
+                "Cluster", "ConfigText", "Connectors", "Environment", "Filings", "Firewall",
+                "Gateway", "ISO8583Connector", "Insight", "Keyring", "Law", "Lifecycle", "Links",
                 "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier",
                 "Payments", "Primitives", "Records", "Recovery", "Renewal", "Requests",
                 "Resilience", "Risk", "Routing", "Settings", "Telemetry", "Topology", "Treasury",
@@ -503,12 +505,13 @@ let commandLine = layer(
         room(
             "CommandKit",
             [
-                "Admin", "Archive", "Bank", "CProcess", "Chaos", "Cluster", "ConfigText",
-                "Connectors", "Dialects", "Environment", "HSM", "HTTPClient", "ISO8583",
-                "ISO8583Link", "Journal", "Keyring", "Lake", "Links", "MAC", "Node", "NodeTLS",
-                "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Records",
-                "Remote", "Renewal", "Routing", "Settings", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", "WebWire", argumentParser, logging, nio, nioPosix, nioSSL,
+                "Accounting", "Admin", "Archive", "Bank", "CProcess", "Chaos", "Clearing",
+                "Cluster", "ConfigText", "Connectors", "Dialects", "Environment", "HSM",
+                "HTTPClient", "ISO8583", "ISO8583Link", "Journal", "Keyring", "Lake", "Links",
+                "MAC", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost",
+                "Processors", "Records", "Remote", "Renewal", "Routing", "Settings", "StateStore",
+                "Telemetry", "Topology", "Transport", "Vault", "WebWire", argumentParser, logging,
+                nio, nioPosix, nioSSL,
             ]),
         room(
             "Evidence",
@@ -519,12 +522,12 @@ let commandLine = layer(
         room(
             "BatchCommands",
             [
-                "Acquirer", "Admin", "BankFiles", "Boosting", "CardFiles", "CardText", "Clearing",
-                "CommandKit", "ConfigText", "Connectors", "Environment", "Filings", "FraudLab",
-                "Gateway", "Insight", "Journal", "Lake", "Law", "Node", "NodeTLS", "Packs",
-                "Paillier", "Payments", "Primitives", "Reconciliation", "Records", "Recovery",
-                "Remote", "Requests", "Risk", "Routing", "Sanctions", "Settings", "Telemetry",
-                "Topology", "Treasury", "Vault", "WebWire", argumentParser, logging,
+                "Accounting", "Acquirer", "Admin", "BankFiles", "Boosting", "CardFiles", "CardText",
+                "Clearing", "CommandKit", "ConfigText", "Connectors", "Environment", "Filings",
+                "FraudLab", "Gateway", "Insight", "Journal", "Lake", "Law", "Node", "NodeTLS",
+                "Packs", "Paillier", "Payments", "Primitives", "Reconciliation", "Records",
+                "Recovery", "Remote", "Requests", "Risk", "Routing", "Sanctions", "Settings",
+                "Telemetry", "Topology", "Treasury", "Vault", "WebWire", argumentParser, logging,
             ]),
         room(
             "Commands",
@@ -553,9 +556,10 @@ let commandLine = layer(
         room(
             "OperatorConsole",
             [
-                "Admin", "Chaos", "CommandKit", "ConfigText", "Environment", "Ingress",
-                "MerchantConsole", "NodeTLS", "Payments", "Primitives", "Records", "Settings",
-                "Tokens", "Transport", "Vault", "WebAssets", "Webhooks", argumentParser, logging,
+                "Accounting", "Admin", "Chaos", "CommandKit", "ConfigText", "Environment",
+                "Ingress", "MerchantConsole", "NodeTLS", "Payments", "Primitives", "Records",
+                "Settings", "Tokens", "Transport", "Vault", "WebAssets", "Webhooks", argumentParser,
+                logging,
             ], settings: unoptimized),
         program(
             "sunny",

@@ -172,6 +172,9 @@ struct ConsoleSite: Sendable {
         case ("GET", "/api/features"): return .json(bytes: try features(request.parameters))
         case ("GET", let path) where Self.merchantPages.contains(path):
             return .json(bytes: try merchantPage(request))
+        case ("GET", "/api/books"):
+            let source = BooksSource { JSON.decode(PostingsPage.self, try adminPage($0)) }
+            return .json(try BooksView(request.parameters, from: source))
         case ("GET", "/api/breaks"):
             return .json(bytes: try adminPage("settlement", query: "breaks=open"))
         case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore-tasks"))
@@ -200,7 +203,8 @@ struct ConsoleSite: Sendable {
 
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
-        case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/breaks"), (_, "/api/restore"):
+        case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/books"), (_, "/api/breaks"),
+            (_, "/api/restore"):
             .support
         case (_, let path) where merchantPages.contains(path): .support
         // Pages that a node shows only to operators name people.

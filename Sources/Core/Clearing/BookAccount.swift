@@ -76,6 +76,10 @@ public struct BookAccount: Hashable, Sendable {
     public private(set) var books: [Currency: LedgerBalances] = [:]
     /// The batches that operators have skipped: those behind `from`, up to `through`.
     private var skips: [Skip] = []
+    /// The mode whose posting log has its lines; nil before version 26, and for a merchant's account.
+    public private(set) var isLive: Bool?
+    /// Encoded `PostingLine`s on their way to that log: an entry has them, and a stored row none.
+    private var newLines: [UInt8] = []
 
     /// Whether an operator has named `last`, so that its report may never have existed.
     public var isLastSkipped: Bool { skips.contains { $0.through == last } }
@@ -84,11 +88,25 @@ public struct BookAccount: Hashable, Sendable {
         cursor = ClearingCursor(source: source.description)
     }
 
+    /// Sends all further lines to a posting log, unless the account is a merchant's.
+    public mutating func itemize(isLive: Bool, in version: ClusterVersion) {
+        if version.supports(.postings), BookSource(cursor.source)?.merchant == nil {
+            self.isLive = isLive
+        }
+    }
+
+    public mutating func takeLines() -> [PostingLine] {
+        defer { newLines = [] }
+        do { return try PostingLine.all(in: newLines) } catch {
+            preconditionFailure("the new lines of \(cursor.source) cannot be read: \(error)")
+        }
+    }
+
     /// Books a line against an account. Another currency than the processor's own is exchanged at
     /// the line's rate, the fraction of its net amount and fee over its gross amount.
     public mutating func post(
         _ line: BookLine, against account: LedgerAccount, _ currencies: AcquirerCurrencies,
-        at now: Timestamp
+        of subject: PostingSubject? = nil, at now: Timestamp
     ) throws(LineFault) {
         func money(_ amount: BookAmount) throws(LineFault) -> Money {
             guard let money = amount.money(in: currencies) else {
@@ -105,18 +123,19 @@ public struct BookAccount: Hashable, Sendable {
         let isOfPayment = account == .processorClearing || account == .acquirerReceivable
         var (gross, account) = (isOfPayment ? try money(line.gross) : exchanged, account)
         if gross.currency != net.currency {
-            post(.conversion(account, gross: gross.minorUnits, at: now), in: gross.currency)
+            post(
+                .conversion(account, gross: gross.minorUnits, at: now), in: gross.currency, subject)
             (gross, account) = (exchanged, .conversion)
         }
         post(
             .batchLine(account, gross: gross.minorUnits, net: net.minorUnits, at: now),
-            in: net.currency)
+            in: net.currency, subject)
     }
 
     /// The same position for the child of a split: the sums so far stay with the parent.
     public var inherited: BookAccount {
         var account = self
-        (account.cursor, account.books) = (cursor.inherited, [:])
+        (account.cursor, account.books, account.newLines) = (cursor.inherited, [:], [])
         return account
     }
 
@@ -134,7 +153,15 @@ public struct BookAccount: Hashable, Sendable {
         }
     }
 
-    private mutating func post(_ entry: LedgerEntry, in currency: Currency) {
+    private mutating func post(
+        _ entry: LedgerEntry, in currency: Currency, _ subject: PostingSubject?
+    ) {
+        if isLive != nil,
+            let line = PostingLine(entry, of: subject, with: cursor.source, in: currency)
+        {
+            books[currency, default: LedgerBalances()].itemize()
+            newLines.append(encoding: line)
+        }
         books[currency, default: LedgerBalances()].post(entry) { _ in true }
     }
 }
@@ -362,7 +389,8 @@ extension BookSource: BinaryCodable {
 
 extension BookAccount: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        // No source's name is empty.
+        // No source's name is empty, or a slash.
+        if let isLive { writer.fields("/", isLive, newLines) }
         if changeover != .pending { writer.fields("", changeover, begunName) }
         writer.fields(cursor, last)
         writer.writeArray(books.sorted { $0.key < $1.key }) { $0.fields($1.key, $1.value) }
@@ -371,6 +399,12 @@ extension BookAccount: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         var ahead = reader
+        if try ahead.field(String.self) == "/" {
+            reader = ahead
+            isLive = try reader.field(Bool.self)
+            newLines = try reader.field()
+        }
+        ahead = reader
         if try ahead.field(String.self).isEmpty {
             reader = ahead
             changeover = try reader.field()

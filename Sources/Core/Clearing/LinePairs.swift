@@ -39,12 +39,12 @@ extension BookAccount {
     /// Takes the line of a break out of suspense.
     public mutating func move(
         _ line: BookLine, to account: LedgerAccount, _ currencies: AcquirerCurrencies,
-        at now: Timestamp
+        of subject: PostingSubject? = nil, at now: Timestamp
     ) throws(LineFault) {
         let undone = BookLine(
             line.kind, net: BookAmount(-line.net.units, line.net.currency), fee: -line.fee)
         try post(undone, against: .suspense, currencies, at: now)
-        try post(line, against: account, currencies, at: now)
+        try post(line, against: account, currencies, of: subject, at: now)
     }
 }
 

@@ -5,6 +5,8 @@ public struct CivilDay: Hashable, Comparable, Sendable {
 
     public static let milliseconds: Int64 = 86_400_000
 
+    public static var epoch: CivilDay { CivilDay(number: 0) }
+
     private init(number: Int64) { self.number = number }
 
     public init(_ time: Timestamp) {
@@ -39,6 +41,9 @@ public struct CivilDay: Hashable, Comparable, Sendable {
     public var isMonday: Bool { number % 7 == 4 }
 
     public func advanced(by days: Int64) -> CivilDay { CivilDay(number: number + days) }
+
+    public var firstOfMonth: CivilDay { advanced(by: Int64(1 - CivilTime(start).day)) }
+    public var firstOfNextMonth: CivilDay { firstOfMonth.advanced(by: 31).firstOfMonth }
 
     public static func < (left: CivilDay, right: CivilDay) -> Bool { left.number < right.number }
 }

@@ -235,6 +235,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case riskThresholds
     /// Merchants' notices of a restore, for whose confirmation renewals wait.
     case restoreNotices
+    /// The log of postings, from which the provider's books are read.
+    case postings
     /// The list of merchants' debts, and their repayments and write-offs.
     case merchantDebts
     /// Operators' controls over merchants, and debts that hold back payouts.
@@ -283,7 +285,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .leanPayments: .twentyFifth
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
             .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
-            .restoreNotices, .merchantDebts, .merchantControls, .methodPrices, .turnover:
+            .restoreNotices, .postings, .merchantDebts, .merchantControls, .methodPrices, .turnover:
             .twentySixth
         }
     }

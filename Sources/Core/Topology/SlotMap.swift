@@ -196,7 +196,7 @@ extension Array {
 // MARK: - As bytes
 
 extension ByteReader {
-    mutating func readSlot() throws(DecodingError) -> Slot {
+    package mutating func readSlot() throws(DecodingError) -> Slot {
         let start = offset
         guard let slot = Slot(try field(Int.self)) else {
             throw .invalid(what: "slot", offset: start)

@@ -169,6 +169,15 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         _ kind: AggregateKind, after last: String?, limit: Int = AggregateQuery.limitMax,
         _ transform: @escaping @Sendable ([Machine.Aggregate], _ next: String?) -> Output
     ) async -> Output? {
+        await keyedPage(kind, after: last, limit: limit) { transform($1, $2) }
+    }
+
+    /// The same with the aggregates' keys.
+    public func keyedPage<Output: Sendable>(
+        _ kind: AggregateKind, after last: String?, limit: Int = AggregateQuery.limitMax,
+        _ transform:
+            @escaping @Sendable ([AggregateKey], [Machine.Aggregate], _ next: String?) -> Output
+    ) async -> Output? {
         let (store, group, decoder) = (host.store, group, table.decoder)
         return await readAside {
             let waiting = newerStates(of: kind)
@@ -178,8 +187,9 @@ public struct Replica<Machine: ShardMachine>: Sendable {
                 let newer = waiting.filter { key, _ in
                     key.id > last ?? "" && key.id <= end ?? key.id
                 }
-                let stored = try decoder(rows.filter { waiting[$0.key] == nil })
-                return transform(stored + newer.values, end)
+                let stored = rows.filter { waiting[$0.key] == nil }
+                return transform(
+                    stored.map(\.key) + newer.keys, try decoder(stored) + newer.values, end)
             }
         }
     }

@@ -188,7 +188,8 @@ package actor DeliveryService: DeliveryRole {
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .opaque,
-                .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .split, .removed,
+                .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .postings,
+                .split, .removed,
                 .replayed:
                 continue
             }

@@ -55,6 +55,7 @@ struct ServiceList: ServiceSource {
             RenewalWaitService(shard),
             LakeService(shard),
             FilingService(shard),
+            PostingService(shard),
             ExposureService(shard),
             ModelService(shard),
             PackService(shard),

@@ -109,7 +109,7 @@ import Topology
             let isAbsent = key.kind.rawValue == RowKind.changePage.rawValue
             #expect(end == (isAbsent ? nil : Samples.now.milliseconds - lifetime))
         case .untilEmptied: #expect(end == 1)
-        case .withParent, .forever: #expect(AgingObject(key, row) == nil && end == nil)
+        case .withParent, .withMonth, .forever: #expect(AgingObject(key, row) == nil && end == nil)
         }
     }
 
@@ -253,6 +253,7 @@ extension KindPolicy {
             case .expires(let time) where time < 2 * 86_400_000: "\(time / 3_600_000) hours"
             case .expires(let time): "\(time / 86_400_000) days"
             case .untilEmptied: "until it is empty"
+            case .withMonth: "`payments`, by months; their sums stay"
             case .withParent: "with its payment or payout"
             case .forever(let reason): "kept: \(reason)"
             }

@@ -197,12 +197,13 @@ extension BookAccount {
 
     /// - Parameter isPaid: whether the net amount is transferred without a line of its own.
     public mutating func post(
-        _ line: AcquirerLine, against account: LedgerAccount, isPaid: Bool, at now: Timestamp
+        _ line: AcquirerLine, against account: LedgerAccount, isPaid: Bool,
+        of subject: PostingSubject? = nil, at now: Timestamp
     ) throws(LineFault) {
         let own = BookLine(.other, gross: line.gross, net: line.net, fee: line.fee)
-        try post(own, against: account, Self.apiUnits, at: now)
+        try post(own, against: account, Self.apiUnits, of: subject, at: now)
         guard isPaid else { return }
         let payout = BookLine(.payout, net: BookAmount(-line.net.units, line.net.currency))
-        try post(payout, against: .bank, Self.apiUnits, at: now)
+        try post(payout, against: .bank, Self.apiUnits, of: subject, at: now)
     }
 }

@@ -79,12 +79,15 @@ extension PaymentClearing {
 
 extension BookAccount {
     /// The money of such a line is in the bank account already.
-    public mutating func post(_ line: DebitLine, against account: LedgerAccount, at now: Timestamp)
+    public mutating func post(
+        _ line: DebitLine, against account: LedgerAccount, of subject: PostingSubject? = nil,
+        at now: Timestamp
+    )
         throws(LineFault)
     {
         guard let own = line.bookLine else { return }
         try post(
             AcquirerLine(.other, gross: own.gross, net: own.net, fee: own.fee), against: account,
-            isPaid: true, at: now)
+            isPaid: true, of: subject, at: now)
     }
 }

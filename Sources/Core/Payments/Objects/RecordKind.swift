@@ -95,6 +95,9 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     /// The last page of the log of changes for the lake, and the full ones.
     case changes = 227
     case changePage
+    /// The marks and the last page of a posting log, and its other pages.
+    case postings = 230
+    case postingPage
     /// Periods, legal holds, and the sums of removed payments.
     case retention = 240
 

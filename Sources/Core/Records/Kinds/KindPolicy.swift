@@ -39,6 +39,8 @@ package struct KindPolicy: Sendable {
         case untilEmptied
         /// Removed with its payment or payout.
         case withParent
+        /// Replaced by its month's sums when the period of `payments` has passed since that month.
+        case withMonth
         case forever(because: String)
     }
 
@@ -96,7 +98,7 @@ package struct KindPolicy: Sendable {
         switch retention {
         case .period(_, let turn): turn
         case .withAccount: .others
-        case .expires, .untilEmptied, .withParent, .forever: nil
+        case .expires, .untilEmptied, .withParent, .withMonth, .forever: nil
         }
     }
 

@@ -295,6 +295,8 @@ extension RowKind {
             .init(
                 .stays, .named, .forever(because: "a setting"), .noPerson,
                 .screened(by: "the readers of packs"))
+        case .postings: .init(.shared, .replayed, position, .noPerson, .absent)
+        case .postingPage: .init(.stays, .replayed, .withMonth, .noPerson, .absent)
         case .changes:
             .init(.shared, .lost(because: "the lake is rebuilt"), position, .noPerson, .absent)
         // Outlasts a long weekend, and is well within the history of payments.

@@ -158,11 +158,33 @@ extension GatewayMachine {
             case .money(.purse(var purse)) = table[.purse(source.owner, source.currency, in: group)]
         else { return }
         let terms = account.controls.reserveTerms
-        guard terms.rolling != nil || terms.delayDayCount > 0 || !purse.sales.isEmpty else {
-            return
-        }
+        guard terms.keepsSales || !purse.sales.isEmpty else { return }
         purse.sales.add(new, under: terms)
         store(.purse(purse), group, &table)
+    }
+
+    /// The purses whose released sales this version of an account might keep again.
+    static func purses(under account: Account, _ group: GroupID) -> [AggregateKey] {
+        guard account.version > 1, account.controls.reserveTerms.keepsSales else { return [] }
+        return [true, false].flatMap { isLive -> [AggregateKey] in
+            let owner = MerchantMode(merchant: account.id, isLive: isLive)
+            return Currency.all.map { .purse(owner, $0, in: group) }
+        }
+    }
+
+    static func dropReleasedSales(
+        before account: Account, _ context: EntryContext, _ table: inout Table
+    ) {
+        let group = context.group
+        for key in purses(under: account, group) {
+            guard case .money(.purse(var purse)) = table[key], !purse.sales.isEmpty,
+                case .record(.account(let old)) = table[accountKey(of: purse.owner, group)]
+            else { continue }
+            let lead = purse.owner.isLive ? 0 : context.testLead ?? 0
+            let today = CivilDay(context.stamp.advanced(byMilliseconds: lead))
+            purse.sales.drop(releasedBy: old.controls.reserveTerms, on: today)
+            store(.purse(purse), group, &table)
+        }
     }
 
     /// Books that the caller sets next, and their owner, which follows from the key.

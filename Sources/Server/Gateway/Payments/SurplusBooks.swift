@@ -19,7 +19,7 @@ enum SurplusBooks {
 
     /// Posts the entries that the payment's surpluses have gained since `before`.
     static func post(
-        _ payment: Payment, since before: [Surplus], _ group: GroupID,
+        _ payment: Payment, since before: [Surplus], _ context: EntryContext,
         _ table: inout GatewayMachine.Table
     ) {
         for surplus in payment.surpluses {
@@ -30,10 +30,10 @@ enum SurplusBooks {
                 continue
             }
             let (owner, link) = (MerchantMode(PaymentScope(payment)), attempt.trace.link)
-            let key = AggregateKey.books(owner, surplus.amount.currency, with: link, in: group)
-            var books = LedgerBalances(table.take(key))
-            for entry in surplus.ledger[count...] { books.post(entry) { _ in true } }
-            table.set(key, .books(books, owner: "link:\(link)"))
+            let subject = PostingSubject(.surplus, payment.id.stem, of: payment.merchant)
+            GatewayMachine.post(
+                surplus.ledger[count...], of: subject, owner, toLink: link, surplus.amount.currency,
+                context, &table)
         }
     }
 }

@@ -49,6 +49,8 @@ extension AggregateKind {
     package static let warningPlace = Self(row: .warningPlace)
     package static let backup = Self(row: .backup)
     static let changes = Self(row: .changes)
+    static let postings = Self(row: .postings)
+    static let postingPage = Self(row: .postingPage)
     static let changePage = Self(row: .changePage)
     static let sessionDue = Self(row: .sessionDue)
     package static let totals = Self(row: .totals)

@@ -21,7 +21,7 @@ extension GatewayAggregate {
             }
             return .idempotency(record, merchant: merchant)
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .turnover, .auditPlace, .changes, .opaque:
+            .turnover, .auditPlace, .changes, .postings, .opaque:
             return self
         }
     }

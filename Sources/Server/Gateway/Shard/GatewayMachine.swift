@@ -1,3 +1,4 @@
+import Clearing
 public import Cluster
 import Links
 import Payments
@@ -62,6 +63,7 @@ public enum GatewayMachine: ShardMachine {
                 if case .money(.adjustment(let adjustment)) = record {
                     keys.known += Self.keys(of: adjustment, group)
                 }
+                if case .account(let next) = record { keys.known += purses(under: next, group) }
             case .delivered(let progress):
                 keys.known += progress.map { .delivery($0.endpoint, in: group) }
             case .cardsResealed(let cards):
@@ -85,6 +87,9 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += [.record(record, in: group), .feed(record.owner, in: group)]
             case .changesKept:
                 keys.known.append(ChangeLog.head(in: group))
+            case .postings: keys.known += PostingLog.heads(in: group)
+            case .stored(let rows) where rows.contains { $0.bookAccount?.isLive != nil }:
+                keys.known += PostingLog.heads(in: group)
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
                 .countsInTotals,
                 .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed, .answersByVersion:
@@ -146,7 +151,7 @@ public enum GatewayMachine: ShardMachine {
         switch $0.policy.retention {
         case .expires(let lifetime): ($0, lifetime)
         case .untilEmptied: ($0, nil)
-        case .period, .withAccount, .withParent, .forever: nil
+        case .period, .withAccount, .withParent, .withMonth, .forever: nil
         }
     }
 
@@ -191,7 +196,7 @@ public enum GatewayMachine: ShardMachine {
             .answersByVersion, .balanceAvailable, .backup, .recordCarried, .idRangesSkipped,
             .countsInTotals,
             .auditPlaced, .opaque,
-            .allChangesTold, .dueOwnersNamed, .changesKept, .split, .removed, .replayed,
+            .allChangesTold, .dueOwnersNamed, .changesKept, .postings, .split, .removed, .replayed,
             .recordTold:
             return nil
         }
@@ -272,6 +277,7 @@ public enum GatewayMachine: ShardMachine {
             if case .setupIntent(let intent) = record, case .processing(let begun) = intent.status {
                 facts.note(begun.trace)
             }
+            if case .account(let next) = record { dropReleasedSales(before: next, context, &table) }
             change(record, type, context, &table)
         case .delivered(let progress):
             for one in progress {
@@ -283,11 +289,12 @@ public enum GatewayMachine: ShardMachine {
             for row in rows { erase(row.key(in: group), context, &table) }
         case .removed(let rows):
             RetentionRows.remove(rows, group, &table)
+        case .postings(let event): PostingLog.evolve(event, context, &table)
         case .testClock(let lead):
             facts.testLead = lead
         case .stored(let rows):
             for row in rows {
-                store(row, group, &table)
+                store(PostingLog.takeLines(of: row, context, &table), group, &table)
                 if case .terminal = row { facts.hasTerminals = true }
             }
         case .balanceAvailable(let balance):
@@ -373,7 +380,7 @@ public enum GatewayMachine: ShardMachine {
         if payment.ledger.count > postedCount, !payment.isPaidToMerchant {
             post(payment, from: postedCount, scope, context, &table)
         }
-        SurplusBooks.post(payment, since: surpluses, group, &table)
+        SurplusBooks.post(payment, since: surpluses, context, &table)
         table.set(key, .payment(current!))
         if context.keepsTotals {
             let captured = payment.amountCaptured - sold.volume

@@ -1,4 +1,4 @@
-import Clearing
+public import Clearing
 public import Cluster
 public import Payments
 public import Primitives
@@ -34,6 +34,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     case totals(HourTotals)
     case turnover(Turnover)
     indirect case auditPlace(AuditPlace)
+    case postings(PostingHead)
     case opaque(OpaqueRow)
 
     /// The record of the row. Methods are records too, in rows of an older form.
@@ -195,7 +196,9 @@ extension GatewayAggregate: ShardAggregate {
             if case .succeeded = recorded.payment.status { !row.isOpen } else { false }
         case .idempotency: !row.isOpen
         case .method, .attempt, .eventCopy: true
-        default: row.key.kind == .transaction || row.key.kind == .feedPage
+        default:
+            row.key.kind == .transaction || row.key.kind == .feedPage
+                || row.key.kind == .postingPage
         }
     }
 
@@ -286,6 +289,9 @@ extension GatewayAggregate: ShardAggregate {
         case .opaque(let row):
             writer.fields(row)
             (owner, created) = (row.owner, row.created)
+        case .postings(let head):
+            writer.fields(head)
+            owner = ""
         case .changes(let page):
             writer.fields(page)
             (owner, created) = ("", page.lastAt.milliseconds)
@@ -345,11 +351,12 @@ extension GatewayAggregate: ShardAggregate {
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.field())
         case .backup: self = .backup(try reader.field())
+        case .postings: self = .postings(try reader.field())
         case .changes, .changePage: self = .changes(try reader.field())
         case .totals: self = .totals(try reader.field())
         case .turnover: self = .turnover(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case .profile, .knownProfile, .cardHistory, .models, .pack, .retention:
+        case .profile, .knownProfile, .cardHistory, .models, .pack, .postingPage, .retention:
             self = .opaque(try reader.field())
         case nil where OpaqueRow.holds(row.key.kind): self = .opaque(try reader.field())
         case nil:

@@ -61,6 +61,8 @@ public enum ShardEvent: Hashable, Sendable {
     /// An event whose copy is not stored as a version: a further one about a change, or one about
     /// a change that a restore undoes, so that later events keep their ids.
     case recordTold(MerchantRecord, EventType)
+    /// From version 26 on.
+    indirect case postings(PostingEvent)
 }
 
 /// A row within its shard.
@@ -125,6 +127,7 @@ extension ShardEvent: BinaryCodable {
         case .recordCarried(let record): writer.fields(14, record)
         case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
         case .countsInTotals(let withTurnover): writer.fields(withTurnover ? 43 : 40)
+        case .postings(let event): writer.fields(230 as UInt8, event)
         case .changesKept: writer.fields(227 as UInt8)
         case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .dueOwnersNamed: writer.fields(120)
@@ -173,6 +176,7 @@ extension ShardEvent: BinaryCodable {
         case 15: self = .idRangesSkipped(eras: try reader.field(), traces: try reader.field())
         case 40: self = .countsInTotals(withTurnover: false)
         case 43: self = .countsInTotals(withTurnover: true)
+        case 230: self = .postings(try reader.field())
         case 227: self = .changesKept
         case 240: self = .removed(try reader.field())
         case 120: self = .dueOwnersNamed

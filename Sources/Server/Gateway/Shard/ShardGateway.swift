@@ -87,8 +87,8 @@ package actor ShardGateway: LoopActor {
     private(set) var hasReplayed = false
     private var doubts = WindowOfDoubt()
     package nonisolated var window: WindowOfDoubt { onLoop { $0.doubts } }
-    /// Whether entries add to the log of changes, which the first export to the lake begins.
-    private var keepsChanges = false
+    /// Whether the shard has the lake's log of changes, and is known to have its posting logs.
+    private var keepsChanges = false, keepsPostings = false
 
     init(
         at place: MerchantShard, term: Term, options: GatewayOptions,
@@ -159,10 +159,9 @@ package actor ShardGateway: LoopActor {
         await screener.begin(in: self)
         await routing.rates?.begin(after: replica.opaqueRow(.models, RateKeeper.rowID))
         // One read serves all: the other rows are needed next.
-        await replica.prefetch([
-            ChangeLog.head(in: group), .backup("restoration", in: group),
-            AggregateKey(group: group, kind: .retention, id: RetentionRows.policyID),
-        ])
+        let policy = AggregateKey(group: group, kind: .retention, id: RetentionRows.policyID)
+        let heads = [ChangeLog.head(in: group)] + PostingLog.heads(in: group)
+        await replica.prefetch(heads + [.backup("restoration", in: group), policy])
         keepsChanges = await replica.fetch(ChangeLog.head(in: group)) != nil
         if !isOver, services.all.isEmpty {
             let list = source.services(of: self)
@@ -333,6 +332,7 @@ package actor ShardGateway: LoopActor {
         if version.supports(.events) { kept.append(.eventsKept) }
         if version.supports(.testClock) { kept.append(.testClock(lead: clock.testLead)) }
         if let mark = ShardEvent.totalsMark(of: events, in: version) { kept.append(mark) }
+        if !keepsPostings, !isClosed, version.supports(.postings) { kept.append(.postings(.begun)) }
         kept += events
         if version.supports(.furtherEvents), events.contains(where: { $0.isToldInTwoWays }) {
             kept.append(.allChangesTold)
@@ -361,6 +361,7 @@ package actor ShardGateway: LoopActor {
         clock.onLoop { $0.committed(entry) }
         traces.onLoop { $0.committed(entry) }
         metrics.committed(events)
+        if !keepsPostings { for case .postings in entry.events { keepsPostings = true } }
         if openedAt != nil { for case .backup(.doubt(let doubt)) in events { doubts.note(doubt) } }
         if case .split(.purged(_, isLast: true))? = events.first { held?.handover = nil }
         decider.committed(events)

@@ -20,7 +20,8 @@ package enum RowFate: Hashable, Sendable {
         switch key.kind.policy.split {
         case .stays: self = .stays
         // `RowCopier` leaves out the lake's lines of the merchants that stay.
-        case .shared: self = .shared(aggregate)
+        case .shared:
+            self = .shared(PostingHead(aggregate).map { .postings($0.emptied) } ?? aggregate)
         case .followsMerchant, .byRow: self.init(byOwnerOf: key, aggregate)
         }
     }
@@ -43,7 +44,7 @@ package enum RowFate: Hashable, Sendable {
         case .backup(let row): self.init(row)
         case .opaque(let row) where row.kind == .retention: self = RetentionRows.fate(of: row)
         case .opaque(let row): self = row.merchantDigest.map { .followsOwner($0) } ?? .stays
-        case .shard, .auditPlace, .changes: self = .stays
+        case .shard, .auditPlace, .changes, .postings: self = .stays
         }
     }
 

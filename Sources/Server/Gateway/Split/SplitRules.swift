@@ -96,7 +96,7 @@ enum SplitRules {
             return entries.allSatisfy { $0.events.allSatisfy { admits($0, under: tenure) } }
         case .erased, .removed, .opaque, .auditPlaced: return slots != nil
         case .clockCorrected, .eventsKept, .testClock, .backup, .idRangesSkipped, .countsInTotals,
-            .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .split:
+            .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .postings, .split:
             return true
         }
     }

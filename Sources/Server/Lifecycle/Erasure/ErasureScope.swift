@@ -173,7 +173,7 @@ extension GatewayAggregate {
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .turnover, .auditPlace, .changes, .opaque:
+            .turnover, .auditPlace, .changes, .postings, .opaque:
             nil
         }
     }

@@ -50,6 +50,7 @@ actor RetentionPass: LoopActor {
             guard await walk(kind, onlyMarks: false) else { return nil }
         }
         if isPreview { return counts }
+        guard await expirePostings() else { return nil }
         await service.beginTurn()
         defer { service.onLoop { $0.endTurn() } }
         guard !isOver else { return nil }
@@ -57,6 +58,19 @@ actor RetentionPass: LoopActor {
         (record.sweptAt, record.counts, record.isOutdated) = (begun, counts, false)
         (record.judgedAt, record.testLead) = (judge.now, judge.testLead)
         return await shard.proposeCertainly([.opaque([RetentionRows.row(record)])]) ? counts : nil
+    }
+
+    private func expirePostings() async -> Bool {
+        guard let cutoff = judge.cutoff(of: .payments) else { return true }
+        for isLive in [true, false] {
+            let end = cutoff.advanced(byMilliseconds: isLive ? 0 : judge.testLead)
+            let keeper = PostingKeeper(shard, isLive: isLive)
+            while await !keeper.expire(before: end, while: { await isLawful() && !isOver }) {
+                guard !isOver, await isLawful() else { return false }
+                await loop.sleep(for: .seconds(1))
+            }
+        }
+        return true
     }
 
     /// Marks objects that commits have begun to use after the walk has passed their users.

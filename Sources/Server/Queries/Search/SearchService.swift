@@ -109,7 +109,7 @@ package actor SearchService: SearchRole {
             case .recordTold, .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected,
                 .eventsKept,
                 .delivered, .cardsResealed, .testClock, .stored, .balanceAvailable, .backup,
-                .idRangesSkipped, .changesKept, .removed,
+                .idRangesSkipped, .changesKept, .postings, .removed,
                 .countsInTotals, .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed,
                 .answersByVersion, .split:
                 continue

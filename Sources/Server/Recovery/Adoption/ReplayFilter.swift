@@ -67,6 +67,7 @@ package struct ReplayFilter: Sendable {
             // The rows that stay in a split describe the original's own archive.
             guard case let fate = RowFate(row), fate != .stays else { return [] }
             return keep(if: own(.backup(row), fate) != nil)
+        case .postings(let fact): return keep(if: fact.isReplayed)
         // Other shards' rows are absent here.
         case .erased, .removed: return [event]
         case .eventsKept, .testClock, .countsInTotals, .allChangesTold, .answersByVersion,

@@ -79,6 +79,9 @@ struct Bookkeeper {
             return await change(source) {
                 $0.skip(through: name, at: shard.clock.now(isLive: isLive), isCut: isCut)
             }
+        case .unpaid(let link, let balances):
+            let isNeeded = await treasury.deadlines.take(balances, of: link)
+            return .accounts(isNeeded ? [BookAccount(BookSource(link: link, merchant: nil))] : [])
         case .submissions: return .submissions(await submissions())
         case .submitted(var submission, let refusal):
             submission.isSent = true
@@ -153,6 +156,7 @@ struct Bookkeeper {
         defer { treasury.leaveLane() }
         var account = await account(source)
         guard let entries = account.rest(of: portion, isAgreed: isAgreed) else { return }
+        account.itemize(isLive: link.isLive, in: shard.host.clusterVersion)
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
         var (closed, returned) = ([MoneyRow](), Set<String>())
@@ -169,7 +173,8 @@ struct Bookkeeper {
                 // First, so that no payment is settled by a line that cannot be booked.
                 try suspended.post(line, against: .suspense, link.currencies, at: now)
                 let against = try await take(line, of: source, link, &held, &subject)
-                try account.post(line, against: against, link.currencies, at: now)
+                let own = PostingSubject(subject, among: held)
+                try account.post(line, against: against, link.currencies, of: own, at: now)
                 appliedCount += 1
             } catch {
                 guard case .broken(let kind, let detail) = error else {
@@ -332,5 +337,14 @@ struct Bookkeeper {
                     source: source))
         }
         return due
+    }
+}
+
+extension PostingSubject {
+    /// Nil unless the subject of a line is one of these payments.
+    init?(_ subject: String, among held: Bookkeeper.Held) {
+        guard let id = PaymentID(subject), let found = held.last(where: { $0.actor.id == id })
+        else { return nil }
+        self.init(found.clearing.payment)
     }
 }

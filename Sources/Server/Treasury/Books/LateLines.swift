@@ -60,6 +60,7 @@ struct LateLines {
             if await replica.clearingBreak(found.id) == found { current.append(found) }
         }
         var account = await Bookkeeper(treasury: treasury).account(source)
+        account.itemize(isLive: link.isLive, in: shard.host.clusterVersion)
         let ended = account.pair(current, link.currencies, at: now).map(MoneyRow.break)
         if !ended.isEmpty, await treasury.store(ended + [.account(account)]) {
             await treasury.wake()
@@ -87,6 +88,7 @@ struct LateLines {
         let number = place.number
         let keeper = Bookkeeper(treasury: treasury)
         var account = await keeper.account(source)
+        account.itemize(isLive: link.isLive, in: shard.host.clusterVersion)
         guard case (let actor, var clearing)? = try? await treasury.hold(place.payment) else {
             return
         }
@@ -97,7 +99,9 @@ struct LateLines {
         if source.made(clearing.payment.attempts[number], of: clearing.payment, named: reference),
             let against = try? clearing.take(
                 line, attempt: number, hasFailed: hasFailed, casePrefixes: prefixes),
-            (try? account.move(line, to: against, link.currencies, at: now)) != nil
+            (try? account.move(
+                line, to: against, link.currencies, of: PostingSubject(clearing.payment), at: now))
+                != nil
         {
             found.explain("its payment has taken it")
             let facts = await keeper.facts(of: [(actor, clearing)])

@@ -194,6 +194,7 @@ struct Inbox {
         var books = BookAccount(BookSource(link: source.name, merchant: nil))
         if case .books(let found)? = await row("books") { books = found }
         guard books.hasRoom else { return }
+        books.itemize(isLive: source.isLive, in: shard.host.clusterVersion)
         var intake = Intake(source: source, file: file.name, day: file.day, now: now)
         var (end, appliedCount, rows) = (portion.end, 0, [MoneyRow]())
         let entries = portion.entries.filter { $0.place >= file.place }
@@ -325,7 +326,8 @@ struct Inbox {
                 {
                     throw .broken(.state, "the bank takes back a debit that no credit has settled")
                 }
-                try books.post(line, against: account, at: intake.now)
+                let own = PostingSubject(intake.subject, among: intake.payments)
+                try books.post(line, against: account, of: own, at: intake.now)
             } catch {
                 if error != .tooEarly { try books.post(line, against: .suspense, at: intake.now) }
                 throw error
@@ -338,7 +340,8 @@ struct Inbox {
             try suspended.post(line, against: .suspense, isPaid: isPaid, at: intake.now)
             do throws(LineFault) {
                 let account = try await account(of: line, &intake)
-                try books.post(line, against: account, isPaid: isPaid, at: intake.now)
+                let own = PostingSubject(intake.subject, among: intake.payments)
+                try books.post(line, against: account, isPaid: isPaid, of: own, at: intake.now)
             } catch {
                 if error != .tooEarly { books = suspended }
                 throw error

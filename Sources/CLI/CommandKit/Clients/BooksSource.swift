@@ -1,0 +1,55 @@
+package import Accounting
+package import Admin
+package import Clearing
+import ConfigText
+
+/// Reads the provider's books through a node, and adds them up in this process. Every call blocks.
+package struct BooksSource {
+    private let page: (_ name: String) throws -> PostingsPage?
+
+    package init(node: AdminOption) { page = { try node.page($0) as PostingsPage } }
+
+    /// - Parameter page: nil for an answer that is no such page.
+    package init(page: @escaping (_ name: String) throws -> PostingsPage?) { self.page = page }
+
+    package func books(_ period: BooksPeriod) throws -> ProviderBooks {
+        try read(BooksReader(period, isJournal: false), { _ in }, { _ in })
+    }
+
+    /// Gives the balances at the period's start, and then its lines in the order of time.
+    @discardableResult
+    package func journal(
+        _ period: BooksPeriod, opening: ([AccountBalance]) throws -> Void,
+        line: (PostingLine) throws -> Void
+    ) throws -> ProviderBooks {
+        try read(BooksReader(period, isJournal: true), opening) { try $0.forEach(line) }
+    }
+
+    private func read(
+        _ reader: consuming BooksReader, _ opening: ([AccountBalance]) throws -> Void,
+        _ lines: ([PostingLine]) throws -> Void
+    ) throws -> ProviderBooks {
+        do {
+            while true {
+                switch try reader.next() {
+                case .ask(let ask):
+                    guard let found = try page(PostingsPage.name(for: ask)) else {
+                        throw BooksFailure.unreadable
+                    }
+                    try reader.take(found.answer())
+                case .opening(let balances): try opening(balances)
+                case .lines(let found): try lines(found)
+                case .done(let books): return books
+                }
+            }
+        } catch let failure as BooksFailure {
+            let status: ExitStatus =
+                switch failure {
+                case .silent, .unreadable: .unavailable
+                case .oldVersion, .splitting: .tryAgain
+                case .notItemized, .removed, .tooLarge: .usage
+                }
+            throw CommandFailure(status, "\(failure)", remedy: failure.remedy)
+        }
+    }
+}
