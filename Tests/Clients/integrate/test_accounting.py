@@ -19,7 +19,7 @@ from support.browser import visitor
 from support.console import Person, join
 from support.console_pages import DESK, Tab
 from support.demo import Demo
-from support.money import Merchant, advance
+from support.money import Merchant, advance, operate
 from support.waiting import eventually
 
 Rows = list[dict[str, str]]
@@ -162,6 +162,25 @@ def test_days_and_times_are_those_of_the_chosen_zone(tab: Tab, name: str, day: s
     (row,), _ = download(tab, {})
     local = datetime.fromisoformat(row["created_utc"]).replace(tzinfo=UTC).astimezone(zone)
     assert (row["created_local"], row["time_zone"]) == (f"{local:%F %T}", name)
+
+
+@pytest.mark.long
+def test_the_balance_shows_a_reserve_with_its_date_and_a_pause(browser: Browser, own_demo: Demo):
+    shop = Merchant(own_demo)
+    control = ["controls", "set", "--merchant", shop.id, "--reason", "new"]
+    operate(own_demo, *control, "rolling-reserve", "--basis-points", 1000, "--period", "90d")
+    sale = shop.pay(5000, "bypassPending")
+    eventually(lambda: shop.balance() == (0, 4470))
+    operate(own_demo, *control, "pause")
+    assert not shop.v1.accounts.retrieve_current().charges_enabled
+    day = datetime.fromtimestamp(sale.created, UTC) + timedelta(days=90)
+    with visitor(browser, viewport=DESK, locale="en-US", timezone_id="America/Denver") as page:
+        tab = Tab(page, own_demo)
+        tab.adopt(join(own_demo, shop.id, "viewer"))
+        tab.open("balance")
+        cells = tab.main.get_by_role("table", name="Coming releases").locator("tbody tr > *")
+        expect(cells).to_have_text([f"{day:%b} {day.day}, {day.year}", "Reserve", "$5.00"])
+        expect(tab.main).to_contain_text("has paused new payments")
 
 
 def test_wrong_zones_payouts_and_cursors_are_refused(books: Books):

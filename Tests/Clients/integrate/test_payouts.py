@@ -156,6 +156,11 @@ def test_a_delay_and_a_rolling_reserve_pay_on_their_days(own_demo):
     ]
     check_reports(shop)
 
+    # Longer terms do not keep again what has been paid.
+    control(shop, "set", "rolling-reserve", "--basis-points", 1000, "--period", "30d")
+    shop.pay(500, "bypassPending")
+    eventually(lambda: shop.balance() == (0, 420))
+
 
 def test_a_fixed_reserve_pays_for_a_dispute_and_ends_when_it_is_lifted(own_demo):
     shop = funded(own_demo)

@@ -41,8 +41,13 @@ public struct KeptSales: Hashable, Sendable {
             Self.add(one.entry.merchantGross, of: charge, isCharge: one.isCharge, to: &reserved)
             Self.add(one.entry.merchantNet, of: charge, isCharge: one.isCharge, to: &delayed)
         }
-        reserved = Self.days(reserved, keptFor: terms.rolling?.dayCount ?? 0, on: CivilDay(now))
-        delayed = Self.days(delayed, keptFor: terms.delayDayCount, on: CivilDay(now))
+        drop(releasedBy: terms, on: CivilDay(now))
+    }
+
+    /// Call it before terms change too, or longer ones would keep days again that were paid out.
+    public mutating func drop(releasedBy terms: ReserveTerms, on today: CivilDay) {
+        reserved = Self.days(reserved, keptFor: terms.rolling?.dayCount ?? 0, on: today)
+        delayed = Self.days(delayed, keptFor: terms.delayDayCount, on: today)
     }
 
     static func days(_ days: [Day], keptFor count: Int64, on today: CivilDay) -> [Day] {

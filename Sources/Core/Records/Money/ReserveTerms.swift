@@ -26,6 +26,9 @@ public struct ReserveTerms: Hashable, Sendable {
     /// At most one for each currency.
     public var fixed: [Money]
 
+    /// Whether they need `KeptSales`.
+    public var keepsSales: Bool { rolling != nil || delayDayCount > 0 }
+
     public init(delayDayCount: Int64 = 0, rolling: Rolling? = nil, fixed: [Money] = []) {
         (self.delayDayCount, self.rolling, self.fixed) = (delayDayCount, rolling, fixed)
     }

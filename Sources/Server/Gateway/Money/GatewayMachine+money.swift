@@ -117,9 +117,7 @@ extension GatewayMachine {
         let merchantKey = AggregateKey.books(owner, currency, in: context.group)
         let linkKey = AggregateKey.books(owner, currency, with: link, in: context.group)
         var (merchant, merchantName) = take(merchantKey, owner.merchant.description, &table)
-        // A reserve moves within the merchant's books.
-        let hasLink = if case .adjustment(let move) = source { !move.isReserve } else { true }
-        var (own, linkName) = hasLink ? take(linkKey, "link:\(link)", &table) : (.init(), owner: "")
+        var (own, linkName) = take(linkKey, "link:\(link)", &table)
         let totals = (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal)
         if PostingLog.record(
             entries, of: PostingSubject(source), with: link, in: currency, isLive: owner.isLive,
