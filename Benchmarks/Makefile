@@ -20,7 +20,8 @@ script = cd .. && SUNNY_BIN="$(BINARY)" PYTHONPATH="$$PWD/Tests/Clients" \
   "$(call from_root,$(SUNNY_VENV))/bin/python" Benchmarks/bench_$(subst -,_,$(1)).py
 
 # Each of these only runs the script of its name.
-SCRIPTS := allocations bandwidth card-ranges cards console due edge filings move operations \
+SCRIPTS := allocations bandwidth card-ranges cards console due edge exposure \
+  filings move operations \
   operator-console restore routes search settlement snapshot statements till waiting
 .PHONY: help build setup browser rivals machine payments firewall lake $(SCRIPTS)
 
@@ -56,6 +57,7 @@ cards: ## Measure the import and the export of a million cards, beside payments.
 console: browser ## Measure the first view and a live view of a merchant.
 due: ## Measure 100,000 records that are due at one moment, beside payments.
 edge: browser ## Measure a first payment from 150 ms away, with and without an edge.
+exposure: ## Measure the ranking of 10,000 merchants by exposure.
 filings: ## Measure the time and memory of a CESOP report.
 move: ## Measure the copy of 100,000 customers from the simulated Stripe.
 operations: ## Measure the cost of telemetry and backups, and a restore.

@@ -588,6 +588,27 @@ groups:
           summary: "Payouts wait for a decision. Run sunny compliance sanctions hits."
           description: A sanctions hit holds payouts. Run `sunny compliance sanctions hits`.
           runbook: docs/reference/alerts.md#sunnysanctionshit
+      - alert: SunnyMerchantDisputeRate
+        expr: sunny_merchants_high_dispute_rate{mode="live"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A merchant has many chargebacks. Run sunny merchants exposure --mode live --warned."
+          description: >-
+            A merchant has had at least five chargebacks in 30 days, and at least one for 100
+            payments. Find it with `sunny merchants exposure --mode live --warned`, and consider a
+            reserve. A hold of its payouts ends the alert.
+          runbook: docs/reference/alerts.md#sunnymerchantdisputerate
+      - alert: SunnyMerchantVolumeJump
+        expr: sunny_merchants_volume_jump{mode="live"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A merchant's volume has jumped. Run sunny merchants exposure --mode live --warned."
+          description: >-
+            A merchant has sold at least 10,000 euros today or yesterday, and three times as much as
+            on its best day of the four weeks before. Find it with
+            `sunny merchants exposure --mode live --warned`, and check its sales before its next
+            payout. A hold of its payouts ends the alert.
+          runbook: docs/reference/alerts.md#sunnymerchantvolumejump
       - alert: SunnyCanaryRolledBack
         expr: sunny_canary_rolled_back > 0
         labels: {severity: warning}

@@ -3,12 +3,17 @@ import {
   Card, Empty, formatDuration, Link, Loaded, NavigationGroup, Notice, Page, Polled, Shell, usePath,
 } from "../design";
 import { signOut } from "./api";
+import { BooksPage } from "./BooksPage";
 import { BreaksPage } from "./BreaksPage";
 import { ChangeDialog } from "./ChangeDialog";
 import { ChartsPage } from "./ChartsPage";
 import { CompliancePage } from "./CompliancePage";
+import { DefaultsPage } from "./Controls";
+import { DebtsPage } from "./DebtsPage";
+import { ExposurePage } from "./ExposurePage";
 import { FeaturesPage } from "./FeaturesPage";
 import { FirewallPage } from "./FirewallPage";
+import { FormDialog } from "./FormDialog";
 import { LinksPage } from "./LinksPage";
 import { LogPage } from "./LogPage";
 import { MapPage } from "./MapPage";
@@ -21,7 +26,7 @@ import { ReleasesPage } from "./ReleasesPage";
 import { ReportPage, ReportsPage } from "./ReportsPage";
 import { ScenarioPage, ScenariosPage } from "./ScenariosPage";
 import { ShardsPage } from "./ShardsPage";
-import { Change, Cluster, Identity, View } from "./types";
+import { Change, Cluster, Form, Identity, View } from "./types";
 import { History, useCluster } from "./useCluster";
 
 const NAVIGATION: NavigationGroup[] = [
@@ -33,8 +38,11 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
       { to: "/merchants", label: "Merchants", key: "t" },
+      { to: "/exposure", label: "Exposure", key: "x" },
       { to: "/payments", label: "Payments", key: "p" },
       { to: "/payouts", label: "Payouts", key: "y" },
+      { to: "/debts", label: "Debts", key: "d" },
+      { to: "/books", label: "Books", key: "w" },
       { to: "/breaks", label: "Breaks", key: "b" },
       { to: "/charts", label: "Charts", key: "z" },
       { to: "/firewall", label: "Firewall", key: "f" },
@@ -54,7 +62,9 @@ const NAVIGATION: NavigationGroup[] = [
 ];
 
 /** The role viewer may not read these. */
-const SUPPORT_PAGES = ["/merchants", "/payments", "/payouts", "/breaks", "/charts"];
+const SUPPORT_PAGES = [
+  "/merchants", "/exposure", "/payments", "/payouts", "/debts", "/books", "/breaks", "/charts",
+];
 
 type LivePage = (props: { cluster: Cluster; history: History }) => JSX.Element;
 
@@ -73,6 +83,10 @@ const OTHER_PAGES: Record<string, () => JSX.Element> = {
   "/payments/one": PaymentPage,
   "/merchants": MerchantsPage,
   "/merchants/one": MerchantPage,
+  "/merchants/defaults": DefaultsPage,
+  "/exposure": ExposurePage,
+  "/debts": DebtsPage,
+  "/books": BooksPage,
   "/payouts": PayoutsPage,
   "/breaks": BreaksPage,
   "/releases": ReleasesPage,
@@ -139,7 +153,13 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
   const path = usePath();
   const { view, history } = useCluster(identity.cluster);
   const [change, propose] = useState<Change>();
-  const context = useMemo(() => ({ identity, propose }), [identity]);
+  const [form, ask] = useState<Form>();
+  const [sentCount, setSentCount] = useState(0);
+  const context = useMemo(() => ({ identity, propose, ask, sentCount }), [identity, sentCount]);
+  const onSent = (): void => {
+    view.reload();
+    setSentCount((count) => count + 1);
+  };
   const live = LIVE_PAGES[path];
   const Other = OTHER_PAGES[path] ?? NoPage;
   const navigation = useMemo(() => NAVIGATION.map((group) => ({
@@ -151,11 +171,12 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
     <ConsoleContext.Provider value={context}>
       <Shell name={identity.cluster} navigation={navigation} foot={<Foot identity={identity} />}>
         {live ? <Live page={live} view={view} history={history} /> : <Other />}
+        {form && <FormDialog form={form} onClose={() => ask(undefined)} />}
         {change && (
           <ChangeDialog
             change={change}
             map={view.data?.map}
-            onSent={view.reload}
+            onSent={onSent}
             onClose={() => propose(undefined)}
           />
         )}

@@ -1,18 +1,20 @@
 // A change in two steps: its plan, and then its outcome.
 import { useContext, useState } from "react";
 import {
-  asError, Button, Dialog, DialogActions, Failure, Loaded, Notice, Select, usePolling,
+  asError, Button, Dialog, DialogActions, Facts, Failure, Loaded, Notice, Select, usePolling,
 } from "../design";
 import { post } from "./api";
 import { ACTIONS } from "./BreaksPage";
 import { scopeOf } from "./FeaturesPage";
 import { ConsoleContext } from "./parts";
 import { PlanView } from "./PlanView";
-import { Change, ClusterMap, Offer, Outcome } from "./types";
+import { Change, ChangeWords, ClusterMap, Offer, Outcome } from "./types";
 import { SCHEDULES, sentence } from "./words";
 
-function describe(change: Change): { title: string; verb: string; lead: string; done: string } {
+function describe(change: Change): ChangeWords {
   switch (change.kind) {
+    case "form":
+      return change.words;
     case "drain":
       return {
         title: `Drain ${change.node}`,
@@ -180,6 +182,7 @@ export function ChangeDialog({ change: first, map, onSent, onClose }: Props): JS
   return (
     <Dialog title={title} onClose={onClose}>
       {!isOver && <p className="soft">{lead}</p>}
+      {!isOver && change.kind === "form" && change.facts[0] && <Facts facts={change.facts} />}
       {!isOver && targets && change.kind === "transfer" && (
         <Select
           label="New leader"

@@ -4,7 +4,7 @@ import {
   usePolling,
 } from "../design";
 import {
-  explain, heldSentences, ModeSwitch, Pager, Payout, PayoutBadge, PayoutPlan, read, useMode,
+  explain, heldSentences, Pager, Payout, PayoutBadge, PayoutPlan, read, useMode,
 } from "./merchantParts";
 import { ChangeButton } from "./parts";
 import { SCHEDULES } from "./words";
@@ -60,7 +60,7 @@ export function MerchantPayouts({ merchant }: { merchant: string }): JSX.Element
     );
   };
   return (
-    <Card title="Payouts" actions={<ModeSwitch />}>
+    <Card title="Payouts">
       <Loaded from={polled}>
         {([plan, { payouts, next }]) => (
           <div className="stack">

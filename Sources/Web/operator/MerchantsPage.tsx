@@ -1,12 +1,19 @@
 import { FormEvent } from "react";
 import {
-  Badge, Button, Card, Column, Empty, Facts, Field, formatAmount, formatCount, formatDate,
-  formatWritten, Loaded, Page, Table, useParameter, usePolling,
+  Badge, Button, Card, Column, Empty, Facts, Field, formatCount, formatDate,
+  formatWritten, Link, Loaded, Page, Table, useParameter, usePolling,
 } from "../design";
+import { Controls } from "./Controls";
+import { MerchantFigures } from "./ExposurePage";
+import { FormButton, percentage, wholeNumber } from "./FormDialog";
 import { MerchantCardFiles } from "./MerchantCardFiles";
-import { Key, Merchant, MerchantName, merchantPath, Pager, read, select } from "./merchantParts";
+import { fixedFee, MerchantPrices, MerchantStatement, paymentFee } from "./MerchantFees";
+import {
+  Key, Merchant, MerchantName, merchantPath, ModeSwitch, Pager, read, select,
+} from "./merchantParts";
 import { MerchantPayouts } from "./MerchantPayouts";
-import { ChangeButton, List } from "./parts";
+import { ChangeButton, List, useAfterChanges } from "./parts";
+import { Form, Input, Reader } from "./types";
 import { capital } from "./words";
 
 /** Shows the effect of a change soon after its dialog. */
@@ -15,17 +22,38 @@ const PAUSE_MS = 3000;
 function useMerchants(search: string, after: string, everyMs: number | null) {
   const load = (signal: AbortSignal) =>
     read<{ merchants: Merchant[] }>("merchant-list", { search, after }, signal);
-  return usePolling(`${after} ${search}`, load, everyMs);
+  return useAfterChanges(usePolling(`${after} ${search}`, load, everyMs));
 }
 
-const StateOf = ({ closed }: Merchant): JSX.Element =>
-  (closed ? <Badge>Closed</Badge> : <Badge tone="good">Open</Badge>);
+function StateOf({ closed, controls = [] }: Merchant): JSX.Element {
+  return (
+    <span className="row">
+      {closed ? <Badge>Closed</Badge> : <Badge tone="good">Open</Badge>}
+      {controls.includes("hold") && <Badge tone="warn">Payouts held</Badge>}
+      {controls.includes("pause") && <Badge tone="warn">Payments paused</Badge>}
+    </span>
+  );
+}
 
-const fixedFee = (minor: number, { fee_currency }: Merchant): string =>
-  (fee_currency ? formatAmount(minor, fee_currency) : `${formatCount(minor)} minor units`);
+const optional = (name: string, label: string, hint: string, read?: Reader): Input =>
+  ({ name, label, hint, read, isOptional: true });
 
-const paymentFee = (merchant: Merchant): string =>
-  `${merchant.basis_points / 100}% + ${fixedFee(merchant.fixed_minor_units, merchant)}`;
+const CREATION: Form = {
+  title: "Create a merchant",
+  verb: "Create",
+  lead: "Verify its identity (KYC) first. It begins with the default controls.",
+  done: "The merchant is created. Give it access with sunny team invite, or sunny keys create.",
+  path: "merchants/create",
+  fixed: {},
+  inputs: [
+    { name: "name", label: "Name", hint: "Card statements show it in Latin letters." },
+    optional("country", "Country", "Optional. A code such as DE."),
+    optional("jurisdiction", "Jurisdiction", "The place of its cards. Leave empty for any."),
+    optional("settlement_currencies", "Settlement currencies", "Optional. Such as EUR, USD."),
+    optional("basis_points", "Percentage fee", "Leave empty for the usual fee.", percentage),
+    optional("fixed_minor_units", "Fixed fee in minor units", "Such as cents.", wholeNumber),
+  ],
+};
 
 const COLUMNS: Column<Merchant>[] = [
   { title: "Merchant", fill: true, cell: MerchantName },
@@ -43,11 +71,18 @@ export function MerchantsPage(): JSX.Element {
     select("search", `${new FormData(event.currentTarget).get("search")}`.trim());
     found.reload();
   };
-  const empty = search || after ? <Empty title="No merchant matches" /> : (
-    <Empty title="No merchants yet">Create one with <code>sunny merchants create</code>.</Empty>
-  );
+  const empty = <Empty title={search || after ? "No merchant matches" : "No merchants yet"} />;
   return (
-    <Page title="Merchants" lead="All merchants of the cluster, the newest first.">
+    <Page
+      title="Merchants"
+      lead="All merchants of the cluster, the newest first."
+      actions={(
+        <>
+          <Link className="button" to="/merchants/defaults">Defaults</Link>
+          <FormButton form={CREATION} isMain />
+        </>
+      )}
+    >
       <Card>
         <form className="stack" role="search" onSubmit={submit}>
           <Field
@@ -193,12 +228,21 @@ export function MerchantPage(): JSX.Element {
   const found = useMerchants(id, "", PAUSE_MS);
   const merchant = found.data?.merchants.find((one) => one.id === id);
   return (
-    <Page title={merchant?.name ?? "Merchant"} back={BACK} badge={merchant && StateOf(merchant)}>
+    <Page
+      title={merchant?.name ?? "Merchant"}
+      back={BACK}
+      badge={merchant && StateOf(merchant)}
+      actions={<ModeSwitch />}
+    >
       <Loaded from={found}>
         {() => (merchant ? (
           <>
+            <MerchantFigures merchant={id} />
+            <Controls merchant={id} />
             <Details merchant={merchant} />
             <MerchantPayouts merchant={id} />
+            <MerchantPrices merchant={merchant} />
+            <MerchantStatement merchant={id} />
             <Keys merchant={merchant} />
             <MerchantCardFiles merchant={id} />
           </>

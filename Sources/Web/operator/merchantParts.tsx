@@ -1,10 +1,10 @@
 // Types and parts that the pages of merchants and payouts share.
 import {
-  Button, formatAmount, formatName, formatWritten, navigate, Segments, useParameter,
+  Button, Column, formatAmount, formatName, formatWritten, navigate, Segments, useParameter,
 } from "../design";
 import { get, named } from "./api";
 import { StateBadge } from "./parts";
-import { State } from "./words";
+import { sentence, State } from "./words";
 
 export type Mode = "live" | "test";
 
@@ -17,6 +17,18 @@ export interface Key {
   created: string;
   ends?: string;
   is_valid: boolean;
+}
+
+export interface Money {
+  amount: number;
+  currency: string;
+}
+
+export interface Price {
+  method: string;
+  origin?: string;
+  basis_points: number;
+  fixed_minor_units: number;
 }
 
 export interface Merchant {
@@ -41,6 +53,8 @@ export interface Merchant {
   address?: Partial<Record<"line1" | "line2" | "postal_code" | "city" | "state", string>>;
   tax_id?: string;
   keys: Key[];
+  controls?: string[];
+  prices?: Price[];
 }
 
 export interface PayoutPlan {
@@ -62,10 +76,12 @@ export interface Payout {
 }
 
 /** Reads an admin page of a node. Empty parameters are left out. */
-export function read<T>(page: string, query: Record<string, string>, signal: AbortSignal) {
+export async function read<T>(page: string, query: Record<string, string>, signal: AbortSignal) {
   const given = Object.entries(query).filter(([, value]) => value);
   const text = given.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
-  return get<T & { next?: string }>(`${page}?${text}`, signal);
+  const found = await get<T & { next?: string; refusal?: string }>(`${page}?${text}`, signal);
+  if (found.refusal) throw new Error(sentence(found.refusal));
+  return found;
 }
 
 export const merchantPath = (id: string, mode?: Mode): string =>
@@ -111,6 +127,14 @@ export function Pager({ next }: { next?: string }): JSX.Element | null {
 
 export function MerchantName({ id, name }: { id: string; name: string }): JSX.Element {
   return <span className="merchant-name">{name}<span className="log-result">{id}</span></span>;
+}
+
+/** A column of amounts in each row's own currency. */
+export function amountColumn<T extends { currency: string }>(
+  title: string, minor: (row: T) => number, from?: Column<T>["from"],
+): Column<T> {
+  // A negated zero would be written with its sign.
+  return { title, end: true, from, cell: (row) => formatAmount(minor(row) || 0, row.currency) };
 }
 
 const PAYOUT_STATES: Record<Payout["state"], State> = {

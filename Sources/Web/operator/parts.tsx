@@ -1,20 +1,36 @@
 // Small parts of several pages.
-import { Component, createContext, ReactNode, useContext } from "react";
-import { Badge, Button, Card, Column, formatCount, Link, Notice, Table } from "../design";
+import { Component, createContext, ReactNode, useContext, useEffect, useRef } from "react";
+import { Badge, Button, Card, Column, formatCount, Link, Notice, Polled, Table } from "../design";
 import { named } from "./api";
-import { Change, ClusterNode, Identity, Replica } from "./types";
+import { Change, ClusterNode, Form, Identity, Replica } from "./types";
 import { REPLICA_STATES, State } from "./words";
 
 export interface Console {
   identity: Identity;
   /** Opens the dialog of a change. */
   propose: (change: Change) => void;
+  /** Opens a form, which leads to that dialog. */
+  ask: (form: Form) => void;
+  /** The changes that this tab has sent. */
+  sentCount: number;
 }
 
 export const ConsoleContext = createContext<Console>({
   identity: { cluster: "", is_read_only: true },
   propose: () => undefined,
+  ask: () => undefined,
+  sentCount: 0,
 });
+
+/** Loads again after each change, for pages that are too costly to poll. */
+export function useAfterChanges<T>(polled: Polled<T>): Polled<T> {
+  const { sentCount } = useContext(ConsoleContext);
+  const first = useRef(sentCount);
+  useEffect(() => {
+    if (sentCount !== first.current) polled.reload();
+  }, [sentCount]);
+  return polled;
+}
 
 export const nodePath = (name: string): string => named("/nodes/one", name);
 

@@ -151,7 +151,40 @@ export interface View {
 /** A view with a map. */
 export type Cluster = View & { map: ClusterMap };
 
+export interface ChangeWords {
+  title: string;
+  verb: string;
+  lead: string;
+  done: string;
+}
+
+/** Turns a typed text into a parameter, or says what is wrong with it. */
+export type Reader = (text: string) => { sent: string; shown: string } | string;
+
+export interface Input {
+  name: string;
+  label: string;
+  hint?: string;
+  initial?: string;
+  isOptional?: boolean;
+  isCheck?: boolean;
+  options?: [value: string, label: string][];
+  read?: Reader;
+}
+
+export interface Form extends ChangeWords {
+  /** An admin route that ConsoleChanges.swift lists. */
+  path: string;
+  /** The parameters that are not asked for. */
+  fixed: Record<string, string>;
+  inputs: Input[];
+}
+
 export type Change =
+  | {
+    kind: "form"; path: string; fields: Record<string, string>;
+    words: ChangeWords; facts: [string, string][];
+  }
   | { kind: "drain" | "undrain"; node: string }
   | { kind: "transfer"; shard: number; node: string }
   | { kind: "split"; shard: number }

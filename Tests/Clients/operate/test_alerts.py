@@ -72,6 +72,8 @@ SERIES_ALERTS = {
     "InvoicesHeld": ("sunny_invoices_held", "0+0", "1+0"),
     "RenewalsOverdue": ("sunny_billing_overdue", "0+0", "1+0"),
     "SanctionsHit": ("sunny_sanctions_hits", "0+0", "1+0"),
+    "MerchantDisputeRate": ('sunny_merchants_high_dispute_rate{mode="live"}', "0+0", "1+0"),
+    "MerchantVolumeJump": ('sunny_merchants_volume_jump{mode="live"}', "0+0", "1+0"),
     "CanaryRolledBack": ("sunny_canary_rolled_back", "0+0", "1+0"),
     "RetentionOverdue": ("sunny_retention_overdue", "0+0", "1+0"),
     "DecoyTouched": ('sunny_decoy_touches_total{place="wiki"}', "0+0", "1+0"),

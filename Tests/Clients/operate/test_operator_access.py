@@ -56,12 +56,9 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
         if answer.status == 401:
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
-        "adjustments attempts books card-files changes chart controls "
-        "controls "
-        "debts decisions "
-        "fee-statement filings merchant-list "
-        "payment payments payout-list payout-overview payouts replica restore-tasks retention "
-        "rule-packs sanctions settlement totals"
+        "adjustments attempts books card-files changes chart controls debts decisions exposure "
+        "fee-statement filings merchant-list payment payments payout-list payout-overview payouts "
+        "postings replica restore-tasks retention rule-packs sanctions settlement totals"
     )
     for change, status in [("settlement/charge", 401), ("cluster/drain", 200)]:
         assert read(cluster, f"/admin/plan?change={change}&id=a:1:1&note=x", {}).status == status

@@ -60,7 +60,7 @@ package struct MerchantExposure: Sendable {
 
     /// Fewer chargebacks are chance at a small shop.
     private static let disputeCountMin: Int64 = 5
-    /// One chargeback in so many payments, about where the card schemes' monitoring begins.
+    /// One chargeback in so many payments, before the card schemes' limit of 1.5 %.
     private static let paymentsPerDispute: Int64 = 100
     /// Against the best earlier day, so that a busy weekday is no jump.
     private static let jumpFactor = 3.0
