@@ -55,6 +55,7 @@ struct PriceAndVolumeTests {
         later.now = today.advanced(by: 1).start
         let cases: [(Walk, Int64)] = [
             (Walk(), 0), (sent, 1000), (.authorized, 1000), (.paid, 1000),
+            (.standing(in: .requiresAction), 1000),
             (sent.after(.answered(.authorization(attempt: 0), .declined(Fixture.decline))), 0),
             (Walk.authorized.after(.cancel(reason: nil)), 0),
             (Walk.authorized.after(.capture(amount: 600)), 600),

@@ -14,7 +14,10 @@ package struct DayVolume: Sendable {
 
     /// A payment's part of a day. A failure and a released hold give their amounts back.
     package static func share(of payment: Payment, on day: CivilDay) -> Money {
-        guard !payment.isDeferred else { return payment.terms.amount }
+        // These were admitted, and their attempts are still to come.
+        if payment.isDeferred || payment.status.name == .requiresAction {
+            return payment.terms.amount
+        }
         var sum: Int64 = 0
         for attempt in payment.attempts where attempt.failure == nil {
             var asked = attempt.created >= day.start ? attempt.amount : 0
