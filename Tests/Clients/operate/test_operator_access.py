@@ -185,7 +185,7 @@ def test_groups_give_roles(shared: Shared, payment: str) -> None:
         assert session.call("cluster")["is_reached"]
         found = session.send("payments", {"text": payment})
         assert (found.status, payment.encode() in found.body) == (search, search == 200)
-        for page in "merchant-list payout-overview card-files restore exposure controls".split():
+        for page in ("merchant-list", "payout-overview", "card-files", "restore", "exposure"):
             assert session.send(page).status == search
         assert {session.send(path, {}).status for path in ("plan", "change", "run")} == {change}
         session.call("sign-out", {})

@@ -186,6 +186,15 @@ import Testing
         }
         #expect(self.payment(id)?.amountReceived == 600)
         #expect(balance == 500)
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        var counted: [Int64] = []
+        if case .turnover(let found)? = table[.turnover(owner, in: group)] {
+            #expect(found.countedFrom == nil)
+            counted = found.days.flatMap {
+                [$0.sales.paymentCount, $0.sales.volume, $0.sales.refunded]
+            }
+        }
+        #expect(counted == [1, 600, 100])
     }
 
     @Test("the balance follows every entry: charges, refunds before their word, disputes")
