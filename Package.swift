@@ -697,11 +697,12 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "Archive", "CAllocations", "CardFiles", "CardText", "Clearing", "Cluster",
-                "Connectors", "Deliveries", "Dialects", "Environment", "FraudLab", "ISO8583",
-                "Insight", "Keyring", "Law", "Lifecycle", "Links", "Node", "Packs", "Payments",
-                "Primitives", "Queries", "Records", "Recovery", "Requests", "Resilience", "Risk",
-                "Rules", "Simulator", "StateStore", "StoredCards", "Topology", "Treasury", "Vault",
+                "Accounting", "Archive", "CAllocations", "CardFiles", "CardText", "Clearing",
+                "Cluster", "Connectors", "Deliveries", "Dialects", "Environment", "FraudLab",
+                "ISO8583", "Insight", "Keyring", "Law", "Lifecycle", "Links", "Node", "Packs",
+                "Payments", "Primitives", "Queries", "Records", "Recovery", "Requests",
+                "Resilience", "Risk", "Rules", "Simulator", "StateStore", "StoredCards", "Topology",
+                "Treasury", "Vault",
             ], excluding: ["Golden"]),
         tests(
             of: "MerchantAPI",

@@ -76,7 +76,7 @@ public struct BookAccount: Hashable, Sendable {
     public private(set) var books: [Currency: LedgerBalances] = [:]
     /// The batches that operators have skipped: those behind `from`, up to `through`.
     private var skips: [Skip] = []
-    /// The mode whose posting log has its lines; nil before version 26, and for a merchant's account.
+    /// The mode whose posting log has its lines; nil before version 26, and for a merchant's.
     public private(set) var isLive: Bool?
     /// Encoded `PostingLine`s on their way to that log: an entry has them, and a stored row none.
     private var newLines: [UInt8] = []

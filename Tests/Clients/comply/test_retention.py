@@ -1,5 +1,6 @@
 """Retention periods and legal holds: what goes, what stays, and the books afterwards."""
 
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -79,6 +80,10 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
     assert "--yes" in refused(USAGE, *RETENTION, "set", "payments", 540, *asked)
     assert keep(cluster, "payments", 700)["removed"] == 0
     assert len(cluster.payments()) == 4
+    day = datetime.fromtimestamp(old.created, UTC)
+    month = ["--month", f"{day:%Y-%m}", "--mode", "test"]
+    books = must("books", "balance", *month, *asked)
+    assert books["has_ended"] and books["rows"]
     keep(cluster, "payments", 540)
     assert 'sunny_retention_objects_total{outcome="removed"} 5' in cluster.read("/metrics")
 
@@ -93,6 +98,9 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
         assert it.v1.payment_methods.retrieve(held.payment_method).card.fingerprint
         assert funds(it) == starting_balance(it) == balance
         assert must(*it.reconcile)["flows"] == flows
+        assert must("books", "balance", *month, *it.asked) == books
+        journal = ["books", "journal", *month, "--into", site.folder / "journal.csv", *it.asked]
+        assert "retention has removed" in refused(USAGE, *journal)
 
     check(cluster)
     form = ["1099-k", 2024, "--test", "--into", site.folder / "forms.csv", *asked]

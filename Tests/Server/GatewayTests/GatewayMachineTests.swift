@@ -89,6 +89,7 @@ import Testing
     )
     mutating func allocations() throws {
         var counts: [Int] = []
+        _ = try apply([.postings(.begun)])
         for number in UInt64(100)..<140 {
             let id = Samples.payment(number)
             let (after, events) = try paid(id)

@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Gateway
 import Lifecycle
@@ -124,6 +125,29 @@ private struct Shard {
         #expect(child.facts.tenure?.holding?.stans == STANShare(shard: 1, of: 2))
         #expect(parent.facts.tenure?.holding?.stans == STANShare(shard: 0, of: 2))
         #expect(parent.facts.openingEntry == nil)
+    }
+
+    @Test(
+        "each sale is in the opening balances or in one posting log, and a child keeps closed days")
+    mutating func postings() throws {
+        let tomorrow = CivilDay(Samples.now).advanced(by: 1)
+        try parent.apply(sale(in: 100, 10))
+        try parent.apply(sale(in: 101, 11))
+        try parent.apply([.postings(.changed(isLive: false, .closed(before: tomorrow)))])
+        try parent.apply(sale(in: 100, 12))
+        try copy()
+        try fence()
+        try open()
+        try parent.apply([.split(.purged(leaving, isLast: true))])
+        try child.apply(sale(in: 101, 13))
+        var (opening, lines) = (Int64(0), [PostingLine]())
+        for row in Array(parent.rows.values) + child.rows.values {
+            if case .books(let sums, _) = row { opening -= sums.opening(.merchantPending) }
+            if case .postings(let head) = row { lines += try PostingLine.all(in: head.page.bytes) }
+        }
+        #expect(opening == 2 * 941)
+        #expect(lines.map { $0.subject?.stem } == [stem(100, 12), stem(101, 13)])
+        #expect(lines.allSatisfy { $0.at == tomorrow.start && $0.cause == "charge" })
     }
 
     @Test("no slot takes payments in both shards")

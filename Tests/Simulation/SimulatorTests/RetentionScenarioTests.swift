@@ -14,12 +14,13 @@ import Testing
         let (before, held, after) = (verdict.rows[0], verdict.rows[1], verdict.rows[2])
         #expect(before[RowKind.payment.rawValue] ?? 0 > size * 4)
         #expect(before[RecordKind.payout.rawValue] ?? 0 > 0)
+        #expect(before[RowKind.postingPage.rawValue] ?? 0 > 0)
         #expect(held[RowKind.payment.rawValue] == 1 && held[RecordKind.method.rawValue] == 1)
 
         // These count merchants, currencies, links and files.
         let rows: [RowKind] = [
             .books, .shard, .feed, .purse, .cursor, .progress, .totals, .turnover, .models,
-            .retention,
+            .retention, .postings,
         ]
         let lasting = rows.map(\.rawValue) + [RecordKind.account, .plan].map(\.rawValue)
         #expect(after.filter { !lasting.contains($0.key) } == [:])

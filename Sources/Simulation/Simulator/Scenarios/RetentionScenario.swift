@@ -143,6 +143,8 @@ public struct RetentionScenario {
             where !GatewayMachine.expiringKinds.contains(row.key.kind) {
                 switch try GatewayAggregate(row: row) {
                 case .due(_, nil): continue
+                // A month's sums count merchants and links. Its lines have to go.
+                case .opaque where row.owner.hasSuffix(":sums"): continue
                 // A part of the register of files, which stays.
                 case .money(.break(let found)) where found.kind == .file: continue
                 default: counts[row.key.kind.rawValue, default: 0] += 1
