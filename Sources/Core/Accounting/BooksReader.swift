@@ -56,10 +56,14 @@ public struct BooksReader: Sendable {
             hasOpened = true
             return .opening(try books().balances)
         }
-        // No shard can still bring a line from before the horizon.
-        guard let horizon = merged.compactMap(\.latest).min() else { return .done(try books()) }
+        // No shard can still bring a line from before the horizon. Equal times go by shard.
+        guard let horizon = merged.compactMap(\.latest).min(),
+            let slowest = merged.firstIndex(where: { $0.latest == horizon })
+        else { return .done(try books()) }
         var lines: [PostingLine] = []
-        for place in merged.indices { lines += merged[place].takeLines(through: horizon) }
+        for place in merged.indices {
+            lines += merged[place].takeLines { ($0, place) <= (horizon, slowest) }
+        }
         for line in lines { within.add(line) }
         return .lines(
             lines.indices.sorted { (lines[$0].at, $0) < (lines[$1].at, $1) }.map { lines[$0] })

@@ -68,8 +68,8 @@ struct PostingStretch {
         (lines, latest) = (found[...], found.lazy.map(\.at).max())
     }
 
-    mutating func takeLines(through time: Timestamp) -> ArraySlice<PostingLine> {
-        let taken = lines.prefix { $0.at <= time }
+    mutating func takeLines(while isDue: (Timestamp) -> Bool) -> ArraySlice<PostingLine> {
+        let taken = lines.prefix { isDue($0.at) }
         lines = lines.dropFirst(taken.count)
         if lines.isEmpty { latest = nil }
         return taken
