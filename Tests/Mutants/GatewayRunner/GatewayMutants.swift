@@ -56,6 +56,8 @@ private enum PlayedWorld: String {
     case rotation
     /// Three nodes that settle, dispute and pay out, under faults.
     case money
+    /// Three nodes whose operator holds payouts, keeps reserves and ends debts.
+    case controls
     /// No nodes: every order of the events of a payment whose payer sends the money.
     case explored
     /// Three nodes with links to Stripe, Adyen and an ISO 8583 host, under faults.
@@ -135,6 +137,8 @@ private enum PlayedWorld: String {
             case .rotation:
                 return try RotationScenario.run(seed: seed).first
             case .money: return try SimulatedChaos.verdict(.money(seed: seed)).violations.first
+            case .controls:
+                return try SimulatedChaos.verdict(.controls(seed: seed)).violations.first
             case .processors:
                 return try SimulatedChaos.verdict(.processors(seed: seed)).violations.first
             case .acts: return try SimulatedChaos.verdict(.acts(seed: seed)).violations.first

@@ -21,6 +21,7 @@ import Testing
             try BalanceScenario.run(seed: 1, options: BalanceScenario.Options()).violations
         },
         Simulation("clock") { try ClockScenario.run(seed: 1).violations },
+        Simulation("controls") { try SimulatedChaos.verdict(.controls(seed: 1)).violations },
         Simulation("damage") { try DamageScenario.run(seed: 1).violations },
         Simulation("deferral") { try DeferralScenario.run(seed: 5).violations },
         Simulation("deposed") { try DeposedScenario.run(seed: 1).violations },

@@ -38,6 +38,15 @@ import Testing
         }
     }
 
+    @Test("no order follows its hold, and no reserved or owed money leaves", .tags(.long))
+    func controls() throws {
+        let cases = [
+            "hold_named_an_order", "paid_beside_kept_money", "paid_beside_a_debt", "debt_repaid",
+            "debt_written_off", "payments_paused", "daily_volume_exceeded", "ended_days_compared",
+        ]
+        try expectCases(cases, in: 2...40, least: 3) { .controls(seed: $0) }
+    }
+
     @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
         let first = try SimulatedChaos.verdict(.money(seed: 1))
         #expect(first.violations == [])

@@ -20,7 +20,8 @@ package struct SimulateCommand: ParsableCommand {
             """,
         subcommands: [
             SimulateAllCommand.self,
-            SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateProcessorsCommand.self,
+            SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateControlsCommand.self,
+            SimulateProcessorsCommand.self,
             SimulateActsCommand.self, SimulateMethodsCommand.self, SimulateGrowthCommand.self,
             SimulateReleasesCommand.self, SimulateRecordsCommand.self, SimulateRaftCommand.self,
             SimulateNodesCommand.self, SimulateReputationCommand.self, SimulateDevicesCommand.self,

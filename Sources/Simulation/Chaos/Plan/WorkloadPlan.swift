@@ -4,7 +4,7 @@ public enum WorkloadKind: String, CaseIterable, Sendable {
     case savedCards = "saved-cards"
     case billing, refusals, move, records
     case cardFiles = "card-files"
-    case devices, retries, growth, releases, limits
+    case devices, retries, growth, releases, limits, controls
 
     public var spec: WorkloadSpec {
         switch self {
@@ -24,6 +24,7 @@ public enum WorkloadKind: String, CaseIterable, Sendable {
         case .growth: .growth
         case .releases: .releases
         case .limits: .limits
+        case .controls: .controls
         }
     }
 }

@@ -19,6 +19,25 @@ extension ChaosScenario {
         return plan
     }
 
+    /// Holds race payouts beside reserves and debts, while nodes fail. Every third seed also has a
+    /// split, and every fourth a restore.
+    public static func controls(seed: UInt64) -> ChaosScenario {
+        var dice = PlanDice(seed: seed, "controls")
+        var cluster = threeNodes([LinkPlan(.iso8583)], shards: 1, &dice)
+        cluster.options["iso20022"] = flag(dice.oneIn(2))
+        let work = WorkloadPlan(.controls, size: 2, options: ["aimed": flag(dice.oneIn(3))])
+        var plan = ChaosScenario(
+            name: "controls", seed: seed, cluster: cluster,
+            load: ChaosLoad([work], duration: .seconds(14)))
+        for (fault, count) in [(ChaosFault.split, 3), (.restore, 4)] where seed % UInt64(count) == 0
+        {
+            let time = dice.milliseconds(1000...12_000)
+            plan.addIfPossible(plan.drawStep(fault, at: time, isCounted: false, &dice))
+        }
+        plan.drawSteps(of: ChaosFault.ofGateway, every: 100...6000, &dice)
+        return plan
+    }
+
     /// Payments fall back between Stripe, Adyen and a host, while nodes and processors fail.
     public static func processors(seed: UInt64) -> ChaosScenario {
         var dice = PlanDice(seed: seed, "processors")

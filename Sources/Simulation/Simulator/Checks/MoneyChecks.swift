@@ -14,7 +14,7 @@ import Treasury
 ///
 ///     a counterpart's journal = the payment + its open breaks          `PaymentComparison`
 ///     the payment − fees      = its ledger                             `PaymentLedger`
-///     the ledgers − payouts   = the merchant's balance
+///     the ledgers − payouts   = the merchant's balance and reserve − its ended debts
 ///     the payouts             = the bank's journal
 ///
 /// No counterpart may have money, and no break may be open, that these do not account for.
@@ -138,11 +138,14 @@ struct MoneyChecks {
         for payout in books.payouts where payout.status != .failed && payout.status != .canceled {
             owed[.init(.payout(payout)), default: (0, 0)].all -= payout.terms.amount.minorUnits
         }
-        return books.snapshot.money.flatMap(\.balances).compactMap { account, funds in
-            let due = owed[account] ?? (0, 0)
-            return due == (funds.available + funds.pending, funds.pending)
+        for booking in books.snapshot.money.flatMap(\.adjustments) where booking.endsDebt {
+            owed[.init(.adjustment(booking)), default: (0, 0)].all += booking.amount.minorUnits
+        }
+        return books.snapshot.money.flatMap(\.balances).compactMap { account, sums in
+            let (due, pending) = (owed[account] ?? (0, 0), -sums[.merchantPending])
+            return due == (sums.settled + pending, pending)
                 ? nil
-                : "P6 \(account) has \(funds.available) available and \(funds.pending) pending, "
+                : "P6 \(account) has \(sums.settled) settled and \(pending) pending, "
                     + "and is owed \(due.all - due.pending) and \(due.pending)"
         }
     }

@@ -23,7 +23,7 @@ struct OperatorFiles {
         let names = zip(files.linkNames, run.counterparts.links.map(\.name))
         let mapping = OperatorFiles(
             linkNames: Dictionary(names) { first, _ in first },
-            merchants: run.gateway.merchants.map(\.id))
+            merchants: run.merchants.map(\.id))
         let nodes = try files.nodes.map { try NodeFile(path: $0, text: files.texts[$0] ?? "") }
         var policy = try files.routing.map {
             try RoutingPart.read(

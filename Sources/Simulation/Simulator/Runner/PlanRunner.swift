@@ -51,7 +51,7 @@ struct PlanRunner {
         if run.counterparts.links.contains(where: \.archivesFirst) { run.keepBackups() }
         let refusals: [ChaosFault] = [.acquirerRefusing, .acquirerCommand]
         if run.scenario.cluster.hasProcessors || run.scenario.has(workload: .money)
-            || refusals.contains(where: run.scenario.has)
+            || run.scenario.has(workload: .controls) || refusals.contains(where: run.scenario.has)
         {
             gateway.revisions = Revisions(run)
         }
@@ -131,6 +131,7 @@ struct PlanRunner {
         for payment in books.payments { gateway.revisions?.note(payment) }
         found += try run.operations.violations(in: books) + run.events.violations(in: books)
         found += try run.operations.notices.violations()
+        found += try run.providerBooks.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         world.note("phase: end")

@@ -21,6 +21,8 @@ enum PlannedCluster {
             replicaCount: cluster.replicaCount ?? ClusterPlan.replicaCountDefault)
         gateway.addEdges(cluster.edgeCount)
         gateway.addMerchants(scenario.load.merchantCount - 1)
+        // Beside the shop, whose shard most faults aim at.
+        if scenario.has(workload: .controls) { gateway.addMerchant(atDistance: 2) }
         if let name = host["dialect"] { gateway.dialect = try Dialect.load(name) }
         if host.flag("terminals") {
             TerminalScenario.assign(to: gateway.merchants.map(\.id), in: gateway)

@@ -16,8 +16,9 @@ final class SimulationRun {
     private(set) lazy var injector = SimulatedInjector(self)
     private(set) lazy var operations = Operations(self)
     private(set) lazy var chaos = ChaosRun(
-        scenario, gateway, injector, otherKeys: gateway.otherMerchants.map(\.secretKey))
+        scenario, gateway, injector, otherKeys: merchants.dropFirst().map(\.secretKey))
     private(set) lazy var events = EventChecks(self)
+    private(set) lazy var providerBooks = ProviderBookChecks(self)
     var namedWorkloads: [(name: String, workload: any Workload)] = []
     /// Set before the start: the milliseconds after which each late joiner starts.
     var joins: ClosedRange<Int64>
@@ -63,9 +64,14 @@ final class SimulationRun {
 
     // MARK: Merchants
 
+    /// Those of the plan's load, without the one that `controls` keeps to itself.
+    var merchants: [(id: MerchantID, secretKey: String)] {
+        Array(gateway.merchants.prefix(scenario.load.merchantCount))
+    }
+
     /// - Parameter offset: counts on from the workload's merchant, in a circle.
     func merchant(of plan: WorkloadPlan, offset: Int = 0) -> (id: MerchantID, secretKey: String) {
-        gateway.merchants[(plan.merchant - 1 + offset) % gateway.merchants.count]
+        merchants[(plan.merchant - 1 + offset) % merchants.count]
     }
 
     /// A new client, with idempotency keys and random numbers of its own.

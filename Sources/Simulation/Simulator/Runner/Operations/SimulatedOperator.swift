@@ -10,6 +10,9 @@ struct SimulatedOperator {
     var pauseMax = Duration.seconds(2)
     private var world: World { gateway.world }
 
+    /// A request without an answer is repeated after this time at the earliest.
+    static let patience = Duration.seconds(1)
+
     /// Runs the world until something is done; three calm minutes without that break P3.
     ///
     /// - Parameter why: the state at the timeout.
@@ -41,20 +44,29 @@ struct SimulatedOperator {
     func operate(
         _ request: @escaping @Sendable (isolated Node) async throws -> [ClearingAnswer]
     ) throws -> [ClearingAnswer] {
-        let box = AnswerBox()
+        try ask { try await request($0) }
+    }
+
+    /// The same for any answer. A try that gives nil is repeated too.
+    func ask<Answer: Sendable>(
+        _ request: @escaping @Sendable (isolated Node) async throws -> Answer?
+    ) throws -> Answer {
+        let box = AnswerBox<Answer>()
         try wait("an operator's request", why: { box.failure }) {
-            if box.answers != nil { return true }
+            if box.answer != nil { return true }
             begin {
-                do { box.answers = try await request($0) } catch { box.failure = "\(error)" }
+                do { if let answer = try await request($0) { box.answer = answer } } catch {
+                    box.failure = "\(error)"
+                }
             }
-            return try world.run(limit: world.elapsed + .seconds(1)) { box.answers != nil }
+            return try world.run(limit: world.elapsed + Self.patience) { box.answer != nil }
         }
-        return box.answers ?? []
+        return box.answer!
     }
 
     /// Makes sure of one whole backup that begins after the call.
     func backUp() throws {
-        let box = AnswerBox()
+        let box = AnswerBox<Never>()
         _ = try operate { node in
             if let run = await node.backups.backupRun, case .done = run.state,
                 box.backups.contains(run.id)
@@ -68,8 +80,8 @@ struct SimulatedOperator {
 }
 
 // Proof: a world and all its loops run on one thread.
-private final class AnswerBox: @unchecked Sendable {
-    var answers: [ClearingAnswer]?
+private final class AnswerBox<Answer>: @unchecked Sendable {
+    var answer: Answer?
     var failure = "no answer"
     var backups: Set<String> = []
 }

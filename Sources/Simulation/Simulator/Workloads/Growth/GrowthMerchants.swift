@@ -34,7 +34,7 @@ final class GrowthMerchants {
     init(_ plan: WorkloadPlan, _ run: SimulationRun, _ kind: GrowthCase? = nil) {
         (self.plan, self.run, self.kind) = (plan, run, kind)
         random = run.chance(for: plan, "merchants")
-        merchants = run.gateway.merchants.indices.map { offset in
+        merchants = run.merchants.indices.map { offset in
             let client = run.client(for: plan, offset: offset)
             let hooks = SimulatedHooks(
                 run.world, name: client.name, failureCountMax: kind == .shop ? 1 : 0)

@@ -8,6 +8,8 @@ import Vault
 enum MovingRates {
     /// The prices of a euro, in tenths of the invented ones.
     private static let levels: [Int64] = [10, 13, 8, 11]
+    /// The largest factor between such a price and the invented one.
+    static let swingMax = 1.3
 
     /// Installs other rates at every third step.
     static func move(at step: Int, _ desk: SimulatedOperator) {
@@ -33,7 +35,7 @@ enum MovingRates {
     /// For a payment from before its merchant settled in euros. It keeps its currency, and its
     /// later fees are converted into that.
     static func feeFault(ofEarlier payment: Payment) -> String? {
-        guard let perCent = minorUnitsPerCent(of: payment) else { return nil }
+        guard let perCent = minorUnitsPerCent(of: payment.terms.amount.currency) else { return nil }
         let fees = [MoneyChecks.fees.fixedMinorUnits, MoneyChecks.fees.disputeMinorUnits, 0]
         let factors = [1] + levels.map { perCent * Double($0) / 10 }
         let due = fees.flatMap { fee in factors.map { Double(fee) * $0 } }
@@ -42,8 +44,7 @@ enum MovingRates {
         }.map { "P6 \($0.id) has a fee of \($0.entry.fee), at none of the rates" }
     }
 
-    private static func minorUnitsPerCent(of payment: Payment) -> Double? {
-        let currency = payment.terms.amount.currency
+    static func minorUnitsPerCent(of currency: Currency) -> Double? {
         let minorUnits = [1.0, 10, 100, 1000][currency.apiExponent]
         return InventedRates.table[currency].map { Double($0.millionths) / 1e6 * minorUnits / 100 }
     }
@@ -54,7 +55,8 @@ enum MovingRates {
         guard
             all.isEmpty || payment.isPaidToMerchant || payment.settlementCurrency == RateTable.euro
         else { return "P6 \(payment.id) is not settled in euros" }
-        guard payment.conversion != nil, !all.isEmpty, let perCent = minorUnitsPerCent(of: payment)
+        guard payment.conversion != nil, !all.isEmpty,
+            let perCent = minorUnitsPerCent(of: payment.terms.amount.currency)
         else { return nil }
         for one in all {
             let cents = Double(one.entry.merchantGross)

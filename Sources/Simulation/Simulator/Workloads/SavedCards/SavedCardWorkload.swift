@@ -41,7 +41,7 @@ final class SavedCardWorkload: Workload {
             $0.isLive && [.stripe, .adyen].contains($0.kind)
         }
         payers = CardPayers(run.gateway, run.counterparts.balancer, book)
-        shops = (0..<min(2, run.gateway.merchants.count)).map { [book, payers] in
+        shops = (0..<min(2, run.merchants.count)).map { [book, payers] in
             CardShop(plan, offset: $0, run, book, payers)
         }
         faults = plan.isAimed ? ProcessorFaults(processors, run.chance(for: plan, "faults")) : nil

@@ -212,12 +212,15 @@ final class GatewayWorld {
 
     /// Spreads further merchants over the slots, before the start.
     func addMerchants(_ count: Int) {
-        otherMerchants = (1..<count + 1).map { number in
-            let slot = (Int(merchant.stem.slot.rawValue) + number * Slot.count / (count + 1))
-            let stem = IdentifierStem(
-                slot: Slot(slot % Slot.count)!, random: WorldRandom(seed: UInt64(number)))
-            return (MerchantID(stem: stem), secretKey + "\(number)")
-        }
+        for number in 1..<count + 1 { addMerchant(atDistance: number * Slot.count / (count + 1)) }
+    }
+
+    /// - Parameter distance: in slots, from the first merchant.
+    func addMerchant(atDistance distance: Int) {
+        let (number, slot) = (merchants.count, Int(merchant.stem.slot.rawValue) + distance)
+        let stem = IdentifierStem(
+            slot: Slot(slot % Slot.count)!, random: WorldRandom(seed: UInt64(number)))
+        otherMerchants.append((MerchantID(stem: stem), secretKey + "\(number)"))
     }
 
     /// - Parameter joins: the milliseconds after which each of the later nodes starts.

@@ -5,6 +5,7 @@ import Clearing
 import Environment
 import Gateway
 import ISO20022
+import Payments
 import Primitives
 
 /// The folders of a world's acquirer and bank, behind a transfer program that is not reliable.
@@ -26,6 +27,8 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private(set) var saleReadCount = 0
     private var saleFiles: Set<String> = []
     private(set) var faultCount = 0
+    /// By the first writes of their orders, also of those that are lost on their way.
+    private(set) var orderedPayouts: [PayoutID] = []
 
     /// - Parameter isMapped: whether the acquirer writes its own CSV.
     init(_ world: World, isMapped: Bool, speaksISO20022: Bool) throws {
@@ -112,6 +115,11 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
 
     func write(_ bytes: [UInt8], to path: String) {
         let isOrder = path.hasPrefix("/bank/out/po_")
+        if isOrder, let id = PayoutID(String(path.split { "/.".contains($0) }[2])),
+            !orderedPayouts.contains(id)
+        {
+            orderedPayouts.append(id)
+        }
         if isOrder, losesNextOrder {
             losesNextOrder = false
             return world.note("fault: \(path) is lost")

@@ -1,0 +1,74 @@
+import Accounting
+import Chaos
+import Node
+import Payments
+import Primitives
+import Topology
+import Treasury
+
+/// Holds the provider's books, which come from the postings, against the ledger's running sums.
+final class ProviderBookChecks {
+    private unowned let run: SimulationRun
+    private var ended: (period: BooksPeriod, books: ProviderBooks, at: Duration)?
+
+    /// Timers may book something between two readings, but not between each two.
+    private static let readingCount = 3
+
+    init(_ run: SimulationRun) { self.run = run }
+
+    /// Keeps the books of the days so far, which may never change.
+    func noteEndedDays() throws {
+        let first = CivilDay(run.world.parameters.wallStart)
+        let period = BooksPeriod(isLive: false, days: first..<run.calendar.today)
+        if let books = try read(period), books.hasEnded {
+            ended = (period, books, run.world.elapsed)
+        }
+    }
+
+    func violations(in books: Books) throws -> [String] {
+        guard run.gateway.topology.version.supports(.postings) else { return [] }
+        var found = try differences(from: books.snapshot.money)
+        for _ in 1..<Self.readingCount where !found.isEmpty {
+            found = try differences(from: GatewaySnapshot.read(run.gateway, withMoney: true).money)
+        }
+        guard let ended, !run.operations.mayHaveLost(answeredAt: ended.at) else { return found }
+        run.count("ended_days_compared")
+        guard case let again = try read(ended.period), again != ended.books else { return found }
+        let rows = again?.balances.filter { !ended.books.balances.contains($0) } ?? []
+        return found + ["P6 the books of ended days have changed: \(rows.prefix(3))"]
+    }
+
+    private func differences(from money: [ShardMoney]) throws -> [String] {
+        var rest = money.map(\.sums).reduce([:]) { $0.merging($1, uniquingKeysWith: +) }
+        var debts: [String] = []
+        for isLive in run.scenario.cluster.links.contains(where: \.isLive)
+            ? [false, true] : [false]
+        {
+            let today = CivilDay(isLive ? run.calendar.wallNow : run.calendar.now)
+            let days = today.firstOfMonth..<today.advanced(by: 1).firstOfNextMonth
+            for row in try read(BooksPeriod(isLive: isLive, days: days))?.balances ?? [] {
+                rest[ShardMoney.name(of: row.account, row.party, row.currency.code), default: 0] -=
+                    row.closing
+            }
+            debts += try run.desk.ask { try await Debts($0).all(isLive: isLive) }
+                .map { "\($0.name) \($0.amount.minorUnits)" }
+        }
+        let owed = money.flatMap(\.balances).filter { $0.sums.merchantBalance < 0 }.map {
+            "\($0.owner.merchant):\($0.currency.code) \(-$1.merchantBalance)"
+        }
+        return rest.filter { $0.value != 0 }.sorted(by: <).map {
+            "P6 the trial balance differs from the ledger by \($1) in \($0)"
+        }
+            + (debts.sorted() == owed.sorted()
+                ? [] : ["P6 the listed debts \(debts) are not \(owed)"])
+    }
+
+    /// Nil for a period before the upgrade.
+    private func read(_ period: BooksPeriod) throws -> ProviderBooks? {
+        try run.desk.ask { node -> [ProviderBooks] in
+            let result = await NodeBooks(node).read(period)
+            if case .failure(.notItemized) = result { return [] }
+            return [try result.get()]
+        }.first
+    }
+}
