@@ -106,6 +106,11 @@ def assert_goes_on(demo: Demo) -> None:
     assert demo.client.v1.payment_intents.create({**sale, "confirm": True}).status == "succeeded"
     demo.assert_reconciled()
     await_newest_version(demo)
+    # The release's history is an opening balance.
+    period = ["--from", "2020-01-01", "--through", "2100-01-01"]
+    rows = must("books", "balance", *period, "--dir", demo.folder)["rows"]
+    openings = [it["opening"] for it in rows if it["currency"] == "usd"]
+    assert any(openings) and sum(openings) == 0
 
 
 def hold_of(answers: dict[str, Any]) -> dict[str, Any]:
