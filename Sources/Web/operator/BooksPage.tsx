@@ -10,8 +10,8 @@ import { List } from "./parts";
 type Amounts<Name extends string> = Record<Name, number> & { currency: string };
 type Balance = Amounts<"opening" | "debits" | "credits" | "closing">
   & { account: string; party: string };
-type Cover =
-  Amounts<"owed" | "at_bank" | "due_from_processors" | "in_conversion" | "unexplained" | "surplus">;
+type Cover = Amounts<"owed" | "at_bank" | "due_from_processors" | "debts" | "in_conversion"
+  | "unexplained" | "surplus">;
 type Margin = Amounts<"fees" | "processor_fees" | "losses" | "margin"> & { name: string };
 
 interface Books {
@@ -31,6 +31,7 @@ const COVER: Column<Cover>[] = [
   amountColumn("Owed to merchants", (it) => it.owed),
   amountColumn("At the bank", (it) => it.at_bank),
   amountColumn("Due from processors", (it) => it.due_from_processors),
+  amountColumn("Debts", (it) => it.debts),
   amountColumn("In conversion", (it) => it.in_conversion),
   amountColumn("Unexplained", (it) => it.unexplained),
   amountColumn("Surplus", (it) => it.surplus),

@@ -32,6 +32,7 @@ import Testing
         #expect(exposure([(0, large)]).signs == [.volumeJump])
         #expect(exposure([(29, sales(euros: 4000)), (1, large)]).signs == [.volumeJump])
         #expect(exposure([(29, sales(euros: 4001)), (1, large)]).signs.isEmpty)
+        #expect(exposure([(9, large), (8, large), (-400, sales()), (0, large)]).signs.isEmpty)
         #expect(exposure([(2, large)]).signs.isEmpty)
         #expect(exposure([(0, sales(euros: 9999))]).signs.isEmpty)
     }

@@ -13,12 +13,12 @@ import Treasury
         let tags = [
             ClearingAsk.tag, BackupAsk.tag, ModelAsk.tag, LinkedNotice.tag, PackAsk.tag,
             FilingAsk.tag, ChangeAsk.tag, SplitAsk.tag, RetentionAsk.tag, ErasureSubject.tag,
-            StopLift.tag, AccountUse.tag, EarlyRequest.tag,
+            StopLift.tag, AccountUse.tag, EarlyRequest.tag, ExposureAsk.tag,
         ]
         #expect(
             tags == [
                 [0xC1], [0xC2], [0xC7], [0xC9], [0xCB], [0xD6], [0xE3], [0x96], [0xF0], [1, 0x20],
-                [100], [101], [102],
+                [100], [101], [102], [0xE5],
             ])
     }
 

@@ -66,8 +66,11 @@ public struct Turnover: Hashable, Sendable {
         if let place = days.lastIndex(where: { $0.day == day && $0.currency == currency }) {
             return days[place].sales.add(sales)
         }
-        // In both directions, as a wrong clock may be corrected.
-        days.removeAll { abs($0.day.number - day.number) >= Self.dayCount }
+        // Only the farthest day makes room, so that one wrong stamp does not erase the others.
+        let farthest = days.map { abs($0.day.number - day.number) }.max() ?? 0
+        if farthest >= Self.dayCount {
+            days.removeAll { abs($0.day.number - day.number) == farthest }
+        }
         days.append(Day(day: day, currency: currency, sales: sales))
     }
 }
