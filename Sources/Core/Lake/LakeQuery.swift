@@ -9,6 +9,8 @@ public struct LakeQuery: Hashable, Sendable {
     public let tables: [LakeTable]
     /// Files that end before it are left out.
     public let since: Timestamp?
+    /// The absolute path of the provider's journal as CSV, which is the view `postings`.
+    public var journal: String?
 
     public init(
         _ sql: String, parameters: [LakeValue] = [], tables: [LakeTable] = LakeTable.allCases,
@@ -21,8 +23,8 @@ public struct LakeQuery: Hashable, Sendable {
     }
 
     /// An operator's text. It is a value to the engine's shell, and `query` takes one `SELECT`.
-    public init(typed text: String) {
-        self.init("SELECT * FROM query(\(Self.literal(.text(text))))")
+    public init(typed text: String, tables: [LakeTable] = LakeTable.allCases) {
+        self.init("SELECT * FROM query(\(Self.literal(.text(text))))", tables: tables)
     }
 
     public func files(of table: LakeTable, in state: LakeState) -> [LakeFile] {
@@ -43,12 +45,26 @@ public struct LakeQuery: Hashable, Sendable {
         ]
         let values = parameters.map(Self.literal).joined(separator: ", ")
         var statements = settings.map { "SET " + $0 } + ["CREATE SCHEMA raw"]
+        if let path = journal.map({ Self.literal(.text($0)) }) {
+            statements = ["SET allowed_paths = [\(path)]"] + statements + [Self.postings(in: path)]
+        }
         statements += tables.flatMap { views(of: $0, in: state, folder: folder) }
         statements += [
             "PREPARE answer AS SELECT to_json(sunny_row) FROM (\n\(sql)\n) AS sunny_row",
             "EXECUTE answer" + (parameters.isEmpty ? "" : "(\(values))"),
         ]
         return statements.map { $0 + ";\n" }.joined()
+    }
+
+    /// Amounts are exact, where the engine would take them for floating point.
+    private static func postings(in path: String) -> String {
+        """
+        CREATE VIEW postings AS SELECT *, coalesce(debit, -credit) AS amount
+        FROM read_csv(\(path), header = true, delim = ',', quote = '"', escape = '"',
+            hive_partitioning = false, auto_type_candidates = ['VARCHAR'],
+            types = {entry: 'BIGINT', date: 'DATE',
+                debit: 'DECIMAL(18,3)', credit: 'DECIMAL(18,3)'})
+        """
     }
 
     private func views(of table: LakeTable, in state: LakeState, folder: String) -> [String] {

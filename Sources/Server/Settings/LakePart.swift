@@ -12,6 +12,8 @@ package struct LakePart: Hashable, Sendable {
 
         /// DuckDB needs the least of these to read a file.
         package static let megabyteCounts = 64...1_048_576
+
+        package init() {}
     }
 
     package let destination: StoreDestination

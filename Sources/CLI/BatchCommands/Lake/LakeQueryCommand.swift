@@ -34,6 +34,11 @@ struct LakeQueryCommand: ParsableCommand {
     @Option(help: "The jurisdiction to read. [default: the node's, or the folder's only one]")
     var jurisdiction: String?
 
+    @Option(
+        help: "A CSV file of sunny books journal, as the table postings. It needs no lake.",
+        completion: .file())
+    var journal: String?
+
     @Option(help: "The time limit, such as 10s or 1h.")
     var timeout = DurationArgument.seconds(300)
 
@@ -42,8 +47,13 @@ struct LakeQueryCommand: ParsableCommand {
 
     @OptionGroup var output: OutputOption
 
+    private var lakeCount: Int { [config, dir, from].count { $0 != nil } }
+
     func validate() throws {
-        guard [config, dir, from].count(where: { $0 != nil }) == 1 else {
+        if let journal, !Files.exists(journal) {
+            throw ValidationError("there is no file \(journal); write it with sunny books journal")
+        }
+        guard lakeCount == 1 || lakeCount == 0 && journal != nil else {
             throw ValidationError("name the lake: --config FILE, --dir DEMO, or --from DESTINATION")
         }
         let counts = LakePart.Engine.megabyteCounts
@@ -53,6 +63,13 @@ struct LakeQueryCommand: ParsableCommand {
     }
 
     func run() throws {
+        var query = LakeQuery(typed: sql, tables: lakeCount == 0 ? [] : LakeTable.allCases)
+        query.journal = journal.map(Files.absolute)
+        if let journal, lakeCount == 0 {
+            do {
+                return tell(try DuckDB.run(withoutLake: query, limited(LakePart.Engine())))
+            } catch { throw Self.explained(error, at: journal) }
+        }
         let (part, usual) = try lake()
         guard let name = jurisdiction ?? usual else {
             throw CommandFailure(
@@ -60,15 +77,19 @@ struct LakeQueryCommand: ParsableCommand {
                 remedy: "name the destination of the export, and add --jurisdiction NAME")
         }
         let site = try LakeSite(part, jurisdiction: name)
-        var options = part.engine
-        options.timeout = timeout.duration
-        options.megabytes = megabytes ?? options.megabytes
         let cache =
             environmentValue("XDG_CACHE_HOME") ?? (environmentValue("HOME") ?? ".") + "/.cache"
         let copy = "\(cache)/sunny/lake-\(CRC32C.checksum(site.place.utf8))"
         do {
-            tell(try DuckDB(site, options, copy: copy).run(LakeQuery(typed: sql)))
+            tell(try DuckDB(site, limited(part.engine), copy: copy).run(query))
         } catch { throw Self.explained(error, at: site.place) }
+    }
+
+    private func limited(_ engine: LakePart.Engine) -> LakePart.Engine {
+        var options = engine
+        options.timeout = timeout.duration
+        options.megabytes = megabytes ?? options.megabytes
+        return options
     }
 
     private func lake() throws(CommandFailure) -> (LakePart, jurisdiction: String?) {
@@ -96,7 +117,7 @@ struct LakeQueryCommand: ParsableCommand {
             let rows = answer.rows.map {
                 JSONValue.object(zip(answer.columns, $0).map { JSONValue.Member($0, $1) })
             }
-            let exported = JSONValue(answer.exported.seconds)
+            let exported = lakeCount == 0 ? .null : JSONValue(answer.exported.seconds)
             return Console.print(text(["exported": exported, "rows": .array(rows)]))
         }
         var table = TextTable(row: answer.columns)

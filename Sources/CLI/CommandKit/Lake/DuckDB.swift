@@ -13,7 +13,7 @@ package struct DuckDB: Sendable {
 
     /// Beyond `memory_limit`: the engine's stacks, and the allocations that it does not count.
     /// It starts threads for every core before it reads its settings.
-    private var megabytesMax: Int {
+    private static func megabytesMax(_ options: LakePart.Engine) -> Int {
         let coreCount = sysconf(Int32(_SC_NPROCESSORS_ONLN))
         return options.megabytes * 2 + 256 + max(options.threadCount, coreCount) * 64
     }
@@ -60,11 +60,29 @@ package struct DuckDB: Sendable {
             if site.folder == nil { try download(for: query, in: state, until: deadline) }
             folder = Files.absolute(site.folder ?? copy)
         } catch { throw error as? QueryFailure ?? .unavailable("\(error)") }
+        return try Self.run(program, query, over: state, in: folder, options, until: deadline)
+    }
+
+    /// Runs a query that reads only a journal.
+    package static func run(withoutLake query: LakeQuery, _ options: LakePart.Engine)
+        throws(QueryFailure) -> LakeAnswer
+    {
+        guard let program = find(options.program) else { throw .noEngine }
+        return try run(
+            program, query, over: LakeState(id: 0), in: "/dev/null", options,
+            until: .now + options.timeout)
+    }
+
+    private static func run(
+        _ program: String, _ query: LakeQuery, over state: LakeState, in folder: String,
+        _ options: LakePart.Engine, until deadline: ContinuousClock.Instant
+    ) throws(QueryFailure) -> LakeAnswer {
         let process = try ConfinedProcess(
             [program, "-init", "/dev/null", "-batch", "-bail", "-list", "-noheader"],
             input: query.script(
                 over: state, in: folder, megabytes: options.megabytes,
-                threadCount: options.threadCount), megabytes: megabytesMax, until: deadline)
+                threadCount: options.threadCount), megabytes: megabytesMax(options), until: deadline
+        )
         guard process.status == 0 else { throw Self.failure(of: process) }
         guard let answer = LakeAnswer(output: process.output, exported: state.time) else {
             throw .unavailable("\(program) did not answer with rows of JSON")
