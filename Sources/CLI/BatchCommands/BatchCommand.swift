@@ -3,6 +3,7 @@ package import ArgumentParser
 /// The commands that go through whole files and tables, and are therefore optimized. Those of
 /// `Commands` only read a command line and ask a node.
 package enum BatchCommand {
+    package static let books: any ParsableCommand.Type = BooksCommand.self
     package static let cards: any ParsableCommand.Type = CardsCommand.self
     package static let compliancePacks: any ParsableCommand.Type = CompliancePacksCommand.self
     package static let complianceReport: any ParsableCommand.Type = ComplianceReportCommand.self

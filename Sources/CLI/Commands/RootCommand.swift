@@ -47,7 +47,7 @@ extension RootCommand {
                     SettlementCommand.self, PayoutsCommand.self, ControlsCommand.self,
                     DebtsCommand.self,
                     BatchCommand.reconcile,
-                    BatchCommand.rates, BatchCommand.lake, BatchCommand.totals,
+                    BatchCommand.books, BatchCommand.rates, BatchCommand.lake, BatchCommand.totals,
                 ]
             ),
             (

@@ -15,6 +15,9 @@ package final class BookSpool {
     /// The accounts whose processor has a listing.
     private var listed: Set<String> = []
 
+    /// By link, in its units: the parts of its payouts.
+    private var parts: [String: Differences] = [:]
+
     init(_ database: Database) throws {
         self.database = database
         try database.execute(
@@ -30,11 +33,31 @@ package final class BookSpool {
         throws
     {
         try add(lines, of: account, isRead: isRead)
+        if reasonOfSettled(at: account) == .withoutPayment {
+            for line in lines { parts[account, default: Differences()].add(line, isRead: isRead) }
+        }
         // The gateway's bank gets only the payouts of a link's own account.
         for line in lines where line.kind == .payout && BookSource(account)?.merchant == nil {
             try database.execute(
                 sql: "INSERT INTO sums VALUES (?, ?, ?, ?, 0, NULL)",
                 arguments: [account, name, line.net.currency, -line.net.units])
+        }
+    }
+
+    /// The reason that a payment's settled money is taken from. That of a link's own account has
+    /// all lines of payments at first, and so keeps those that no payment claims.
+    private func reasonOfSettled(at account: String) -> Difference.Reason {
+        if bankAccounts.contains(account) { return .withoutJournal }
+        return BookSource(account)?.merchant == nil ? .withoutPayment : .paidToMerchants
+    }
+
+    /// Adds the reasons why processors' payouts differ from the payments that they settle.
+    func explainPayouts(_ units: AcquirerUnits, in reasons: inout Differences) {
+        for (link, found) in parts {
+            for part in found.all {
+                let amount = units.unit(of: part.currency, at: link).amount(part.amount)
+                reasons.add(amount, part.currency, to: .received, part.reason)
+            }
         }
     }
 
@@ -118,9 +141,18 @@ package final class BookSpool {
                     theirs.add(line, isRead: found[1])
                 }
             }
-            report.check(part, hasMoved: row["moved"], theirs)
+            let (source, hasMoved) = (reasonOfSettled(at: account), row["moved"] as Bool)
+            let hasReturn =
+                part.refunds.contains { $0.state == .returned }
+                || part.effects.contains { $0.kind == .capture && $0.state == .refused }
+            report.hasProcessors = true
+            report.explain([part.currency], usually: hasReturn ? .returned : .notReported) {
+                $0.check(part, hasMoved: hasMoved, theirs, from: source)
+            }
             for (ours, theirs) in surpluses {
-                report.check(ours, of: part, hasMoved: row["moved"], theirs)
+                report.explain([ours.currency]) {
+                    $0.check(ours, of: part, hasMoved: hasMoved, theirs, from: source)
+                }
             }
         }
         let unknown = """
@@ -136,5 +168,30 @@ package final class BookSpool {
                     + "\(line.gross.units) \(line.gross.currency)"
             )
         }
+    }
+}
+
+extension Differences {
+    /// Adds a line's part of its batch's payout.
+    fileprivate mutating func add(_ line: BookLine, isRead: Bool) {
+        let reason: Difference.Reason
+        switch line.kind {
+        case .payout: return
+        case .capture, .refund, .refundReturned: reason = isRead ? .withoutPayment : .inFlight
+        case .chargeback, .chargebackReversed, .secondChargeback: reason = .disputes
+        case .captureReturned: reason = .returned
+        case .fee: reason = .fees
+        case .reserve: reason = .reserve
+        case .carried: reason = .carried
+        case .other: reason = .withoutPayment
+        }
+        let (gross, net) = (line.gross, line.net)
+        add(gross.units, gross.currency, to: .received, reason)
+        guard gross.currency != net.currency else {
+            return add(net.units - gross.units, net.currency, to: .received, .fees)
+        }
+        add(-gross.units, gross.currency, to: .received, .conversion)
+        add(net.units + line.fee, net.currency, to: .received, .conversion)
+        add(-line.fee, net.currency, to: .received, .fees)
     }
 }

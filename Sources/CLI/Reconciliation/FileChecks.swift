@@ -50,6 +50,11 @@ extension ReconciliationReport {
         let settled = unit.amount(payment.settledAmount ?? 0)
         add(settled, payment.currency, to: \.settledInLedger)
         add(settled, payment.currency, to: \.settledByAcquirers)
+        let (code, ours, theirs) = (payment.currency, total.ours, total.theirs)
+        reasons.add(-ours.held, code, to: .held, .holds)
+        reasons.add(theirs.captured - ours.captured, code, to: .captured, .notReported)
+        reasons.add(theirs.refunded - ours.refunded, code, to: .refunded, .notReported)
+        reasons.add(-settled, code, to: .received, .withoutJournal)
         if attempt.heldAmount > 0 { fileSources[place].holds += 1 }
         if attempt.capturedAmount > filedCaptures ?? 0 || refunded > filedRefunds ?? 0 {
             fileSources[place].awaited += 1

@@ -42,14 +42,20 @@ struct ListedLines {
 //   lines in batches, all read  the ledger has settled another sum
 extension ReconciliationReport {
     /// - Parameter payment: with the one attempt that the lines are about.
-    mutating func check(_ payment: PaymentRecord, hasMoved: Bool, _ theirs: ListedLines) {
+    /// - Parameter source: see `BookSpool.reasonOfSettled`.
+    mutating func check(
+        _ payment: PaymentRecord, hasMoved: Bool, _ theirs: ListedLines,
+        from source: Difference.Reason
+    ) {
         let attempt = payment.attempts[0]
         // Banks credit a debit that they reject, and take it back.
         if attempt.state == .declined, !theirs.all.isEmpty,
             theirs.all.allSatisfy({ $0.kind != .refund }),
             theirs.sum(.capture) + theirs.sum(.chargeback) == 0
         {
-            return check(payment, hasMoved: hasMoved, ListedLines(isComplete: theirs.isComplete))
+            return check(
+                payment, hasMoved: hasMoved, ListedLines(isComplete: theirs.isComplete),
+                from: source)
         }
         let (unit, settled) = (payment.unit(of: attempt), payment.settledAmount ?? 0)
         // The ledger has neither line of a capture that has failed before it was adopted.
@@ -77,9 +83,11 @@ extension ReconciliationReport {
         // Only the last capture counts: the processor's own may follow our refused one.
         let last = payment.effects.last { $0.kind == .capture && $0.attempt == attempt.number }
         let hasFailed = last?.state == .refused
-        add(
-            unit.amount(hasFailed ? settled : theirSettled), payment.currency,
-            to: \.settledByAcquirers)
+        let counted = unit.amount(hasFailed ? settled : theirSettled)
+        add(counted, payment.currency, to: \.settledByAcquirers)
+        let claimed = source == .withoutPayment ? unit.amount(theirs.settled) : counted
+        reasons.add(-claimed, payment.currency, to: .received, source)
+        reasons.add(claimed - counted, payment.currency, to: .received, .returned)
         if let reason = payment.openWork(on: attempt, hasMoved: hasMoved) {
             return note(payment.id, "attempt \(attempt.number): \(reason)")
         }
@@ -114,7 +122,8 @@ extension ReconciliationReport {
 
     /// Compares a surplus with its own lines.
     mutating func check(
-        _ ours: SurplusRecord, of payment: PaymentRecord, hasMoved: Bool, _ theirs: ListedLines
+        _ ours: SurplusRecord, of payment: PaymentRecord, hasMoved: Bool, _ theirs: ListedLines,
+        from source: Difference.Reason
     ) {
         let (trace, name) = (payment.attempts[0].trace, "surplus \(ours.number)")
         let unit =
@@ -124,6 +133,7 @@ extension ReconciliationReport {
         transactionCount += theirs.all.count
         add(unit.amount(ours.settledAmount), ours.currency, to: \.settledInLedger)
         add(unit.amount(theirs.settled), ours.currency, to: \.settledByAcquirers)
+        reasons.add(-unit.amount(theirs.settled), ours.currency, to: .received, source)
         // The nodes have the break of one that is refused.
         guard ours.state != .returning, ours.state != .refused else {
             return note(

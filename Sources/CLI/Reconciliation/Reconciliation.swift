@@ -28,6 +28,9 @@ import ISO8583Connector
 /// Everything here is in memory: `Spool` passes a range of references at a time.
 public struct Reconciliation {
     var units = AcquirerUnits()
+    /// The payments and references whose differences an operator has booked.
+    var explained: Set<String> = []
+    private var reasons = Differences()
     private var books: [AcquirerBook]
     private var paymentCount = 0
     private var breaks: [ReconciliationReport.Break] = []
@@ -83,6 +86,9 @@ public struct Reconciliation {
     mutating func check(_ payment: PaymentRecord, hasMoved: Bool) {
         paymentCount += 1
         units.noteAttempts(of: payment)
+        let (breakCount, inFlightCount) = (breaks.count, inFlight.count)
+        var ours: [ReconciliationReport.Sums] = []
+        var theirs: [(row: AcquirerTransaction?, link: String)] = []
         for attempt in payment.attempts {
             attemptCount += 1
             noteOnce(attempt.trace, payment)
@@ -98,18 +104,31 @@ public struct Reconciliation {
             } else {
                 check(attempt, payment, row, increments)
             }
-            add(attempt, payment)
+            ours.append(add(attempt, payment))
+            theirs += ([row] + increments.map(\.row)).map { ($0, attempt.trace.link) }
         }
         for refund in payment.refunds {
             noteOnce(refund.trace, payment)
             guard let bookIndex = book(of: refund.trace, payment, .captured) else { continue }
             let row = books[bookIndex].refund(refund.trace)
+            theirs.append((row, refund.trace.link))
             if hasMoved || refund.state == .pending {
                 note(payment, "refund \(refund.number): \(hasMoved ? "just changed" : "pending")")
             } else {
                 check(refund, payment, row)
             }
         }
+        guard breaks.count > breakCount || inFlight.count > inFlightCount else { return }
+        let reason = breaks.count > breakCount ? reasonOfLastBreak : .inFlight
+        for sums in ours { reasons.add(sums, payment.currency, sign: -1, reason) }
+        for case (let row?, let link) in theirs {
+            reasons.add(sums(of: row, at: link), row.currencyCode, reason)
+        }
+    }
+
+    private var reasonOfLastBreak: Difference.Reason {
+        let names = [breaks.last?.reference, breaks.last?.payment]
+        return names.contains { $0.map(explained.contains) == true } ? .booked : .breaks
     }
 
     /// The journal of the trace's link; nil, and a break where money may be, when there is none.
@@ -269,13 +288,16 @@ public struct Reconciliation {
         return true
     }
 
-    private mutating func add(_ attempt: PaymentRecord.Attempt, _ payment: PaymentRecord) {
-        var sums = ourSums[payment.currency] ?? ReconciliationReport.Sums()
+    private mutating func add(_ attempt: PaymentRecord.Attempt, _ payment: PaymentRecord)
+        -> ReconciliationReport.Sums
+    {
+        var sums = ReconciliationReport.Sums()
         let unit = payment.unit(of: attempt)
         sums.held += unit.amount(attempt.heldAmount)
         sums.captured += unit.amount(attempt.capturedAmount)
         sums.refunded += unit.amount(payment.refundedAmount(of: attempt))
-        ourSums[payment.currency] = sums
+        ourSums[payment.currency, default: .init()].add(sums)
+        return sums
     }
 
     // MARK: Their side
@@ -301,16 +323,21 @@ public struct Reconciliation {
     private func theirSums() -> [String: ReconciliationReport.Sums] {
         var sums: [String: ReconciliationReport.Sums] = [:]
         for (link, row) in books.flatMap({ book in book.transactions.map { (book.name, $0) } }) {
-            guard let approval = row.approval else { continue }
-            var sum = sums[row.currencyCode] ?? ReconciliationReport.Sums()
-            let unit = unit(of: row, at: link)
-            if row.kind == .refund {
-                sum.refunded += unit.amount(row.amount)
-            } else {
-                sum.held += unit.amount(row.heldAmount)
-                sum.captured += unit.amount(approval.capturedAmount)
-            }
-            sums[row.currencyCode] = sum
+            guard row.approval != nil else { continue }
+            sums[row.currencyCode, default: .init()].add(self.sums(of: row, at: link))
+        }
+        return sums
+    }
+
+    private func sums(of row: AcquirerTransaction, at link: String) -> ReconciliationReport.Sums {
+        var sums = ReconciliationReport.Sums()
+        guard let approval = row.approval else { return sums }
+        let unit = unit(of: row, at: link)
+        if row.kind == .refund {
+            sums.refunded = unit.amount(row.amount)
+        } else {
+            sums.held = unit.amount(row.heldAmount)
+            sums.captured = unit.amount(approval.capturedAmount)
         }
         return sums
     }
@@ -328,7 +355,7 @@ public struct Reconciliation {
                 ReconciliationReport.Totals(
                     currency: currency, ours: ourSums[currency] ?? ReconciliationReport.Sums(),
                     theirs: theirs[currency] ?? ReconciliationReport.Sums())
-            })
+            }, reasons: reasons)
     }
 
     private mutating func note(_ payment: PaymentRecord, _ detail: String) {
@@ -354,6 +381,7 @@ public struct Reconciliation {
                 kind: kind, acquirer: acquirer, terminal: row.key.terminal,
                 stan: row.key.trace.rawValue, reference: row.key.reference, payment: nil,
                 detail: detail))
+        reasons.add(sums(of: row, at: acquirer), row.currencyCode, reasonOfLastBreak)
     }
 }
 

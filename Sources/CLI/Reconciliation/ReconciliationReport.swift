@@ -62,6 +62,12 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var refunded: Int64 = 0
 
         public init() {}
+
+        mutating func add(_ other: Sums) {
+            held += other.held
+            captured += other.captured
+            refunded += other.refunded
+        }
     }
 
     public struct Totals: Codable, Hashable, Sendable {
@@ -108,6 +114,13 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
     public var doubts: [String] = []
     /// The payments, payouts and references whose differences an operator has booked.
     var explained: Set<String> = []
+    /// The breaks that those have spared.
+    var bookedCount = 0
+    var reasons = Differences()
+    /// Whether a bank's journal was compared with transfers and payouts.
+    public var comparesBank = false
+    public var isOfPeriod = false
+    public var hasProcessors = false
     var unlistedBreakCount = 0
     var unlistedInFlightCount = 0
 
@@ -127,21 +140,22 @@ extension ReconciliationReport {
         transactionCount += other.transactionCount
         for found in other.breaks { add(found) }
         for found in other.inFlight { note(found.payment, found.detail) }
+        for part in other.reasons.all {
+            reasons.add(part.amount, part.currency, to: part.sum, part.reason)
+        }
         for total in other.totals {
             guard let place = totals.firstIndex(where: { $0.currency == total.currency }) else {
                 totals = (totals + [total]).sorted { $0.currency < $1.currency }
                 continue
             }
-            for sum in [\Sums.held, \.captured, \.refunded] {
-                totals[place].ours[keyPath: sum] += total.ours[keyPath: sum]
-                totals[place].theirs[keyPath: sum] += total.theirs[keyPath: sum]
-            }
+            totals[place].ours.add(total.ours)
+            totals[place].theirs.add(total.theirs)
         }
     }
 
     mutating func add(_ found: Break) {
         guard !explained.contains(found.reference), found.payment.map(explained.contains) != true
-        else { return }
+        else { return bookedCount += 1 }
         if breaks.count < Self.listedCountMax {
             breaks.append(found)
         } else {

@@ -15,8 +15,14 @@ struct RemovedRows {
     func leaveOut(
         of database: Database, acquirers: [String], _ report: inout ReconciliationReport
     ) throws {
-        for (code, amount) in page.settled { report.add(amount, code, to: \.settledInLedger) }
-        for (code, amount) in page.paidOut { report.add(amount, code, to: \.paidOutInLedger) }
+        for (code, amount) in page.settled {
+            report.add(amount, code, to: \.settledInLedger)
+            report.reasons.add(-amount, code, to: .settled, .withoutPayment)
+        }
+        for (code, amount) in page.paidOut {
+            report.add(amount, code, to: \.paidOutInLedger)
+            report.reasons.add(-amount, code, to: .paidOut, .withoutPayment)
+        }
         for (place, name) in acquirers.enumerated() {
             guard let through = through(at: name) else { continue }
             try database.execute(

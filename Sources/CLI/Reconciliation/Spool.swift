@@ -217,6 +217,8 @@ package final class Spool {
         }
         try compare(from: start, to: "\u{10FFFF}")
         try books.compare(into: &report)
+        books.explainPayouts(units, in: &report.reasons)
+        (report.isOfPeriod, report.comparesBank) = (period != nil, period == nil && !banks.isEmpty)
         if period == nil {
             for bank in banks { try comparePayouts(of: bank) }
             try together { try compareTransfers() }
@@ -231,7 +233,7 @@ package final class Spool {
 
     private func compare(from start: String, to end: String) throws {
         var comparison = Reconciliation(journals: acquirers)
-        comparison.units = units
+        (comparison.units, comparison.explained) = (units, report.explained)
         try rows(
             "SELECT * FROM theirs WHERE rrn >= ? AND rrn < ? ORDER BY rrn, rowid", [start, end]
         ).forEach { row in
@@ -247,10 +249,22 @@ package final class Spool {
                 comparison.check(payment, hasMoved: row["moved"])
                 let trace = payment.attempts[0].trace
                 guard readThrough[trace.link] != nil else { return }
-                report.check(
+                compare(
                     payment, hasMoved: row["moved"], try issued(by: trace.link, trace.reference))
             }
         report.add(comparison.finish())
+    }
+
+    private func compare(_ payment: PaymentRecord, hasMoved: Bool, _ issued: IssuedLines) {
+        let finding = report.finding { $0.check(payment, hasMoved: hasMoved, issued) }
+        guard let reason = hasMoved ? .inFlight : finding else { return }
+        let attempt = payment.attempts[0]
+        let ours = payment.unit(of: attempt).amount(payment.settledAmount ?? 0)
+        report.reasons.add(-ours, payment.currency, to: .settled, reason)
+        for line in issued.lines where line.kind != .fee {
+            let unit = AcquirerUnits.Unit(line.currency, exponent: attempt.exponent)
+            report.reasons.add(unit.amount(line.settledAmount), line.currency, to: .settled, reason)
+        }
     }
 
     private func issued(by source: String, _ reference: String) throws -> IssuedLines {
@@ -280,16 +294,22 @@ package final class Spool {
                 removed.map(RemovedRows.init)?.covers(payout: theirs.lines, at: bank) == true
             {
                 guard let last = theirs.lines.last, last.kind == .payoutPaid else { return }
+                report.reasons.add(last.amount, last.currency, to: .paidOut, .withoutPayment)
                 return report.add(last.amount, last.currency, to: \.paidOutByBank)
             }
-            report.check(payout, hasMoved: row[1], theirs, bank: bank)
+            let currencies = Set([payout?.currency, theirs.lines.last?.currency].compactMap { $0 })
+            report.explain(currencies.sorted()) {
+                $0.check(payout, hasMoved: row[1], theirs, bank: bank)
+            }
         }
     }
 
     /// Each file's sum against the money that a bank has received for it.
     private func compareTransfers() throws {
         let sql = """
-            SELECT source, file, text, attempts.rowid IS NOT NULL, exponent FROM issued
+            SELECT source, file, text, attempts.rowid IS NOT NULL, exponent, EXISTS (
+                SELECT 1 FROM attempts WHERE reference = issued.reference AND link = issued.source
+            ) FROM issued
             LEFT JOIN attempts ON attempts.rowid =
                 (SELECT rowid FROM attempts WHERE reference = issued.reference LIMIT 1)
             """
@@ -310,6 +330,10 @@ package final class Spool {
                 // The acquirers' side is compared gross, and the bank's net.
                 report.add(unit.amount(line.amount), line.currency, to: \.keptByAcquirers)
                 report.add(unit.amount(line.amount), line.currency, to: \.settledByAcquirers)
+                report.reasons.add(-unit.amount(line.amount), line.currency, to: .received, .fees)
+            } else if !(row[5] as Bool) {
+                report.reasons.add(
+                    unit.amount(line.settledAmount), line.currency, to: .settled, .withoutPayment)
             }
             try run("INSERT INTO sums VALUES (?, ?, ?, ?, ?, ?)", values)
         }
@@ -330,9 +354,13 @@ package final class Spool {
                 received == sent ? shown : unit.amount(received), currency, to: \.receivedByBank)
             // The nodes compare the transfers of a host whose files are not at hand here.
             let isUnseen = sent == 0 && readThrough[source] != nil && !acquirers.contains(source)
-            guard sent != received, !banks.isEmpty, !isUnseen,
-                !report.explained.contains("\(source):\(file)")
-            else { return }
+            guard sent != received, !banks.isEmpty else { return }
+            let isBooked = report.explained.contains("\(source):\(file)")
+            let open: Difference.Reason = received == 0 ? .inFlight : .breaks
+            report.reasons.add(
+                unit.amount(received) - shown, currency, to: .received,
+                isUnseen ? .withoutJournal : isBooked ? .booked : open)
+            guard !isUnseen, !isBooked else { return }
             guard received != 0 else {
                 return report.note("\(source):\(file)", "its money has not reached the bank")
             }

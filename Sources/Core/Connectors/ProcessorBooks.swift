@@ -33,6 +33,15 @@ public protocol ProcessorBooks: Sendable {
     /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
 
+    /// Whether a batch is a payout, so that none comes while the balance is not positive. False by
+    /// default.
+    var needsPositiveBalance: Bool { get }
+
+    /// The movements that wait for that reason. Needed only with `needsPositiveBalance`.
+    ///
+    /// - Parameter since: the time of the account's first credential.
+    func unpaidBalances(since: Timestamp, send: Send) async throws(BooksFault) -> [UnpaidBalance]
+
     /// The present state of the disputes that were opened since a time, as `Fact.disputed`. None,
     /// the default, where notifications bring them.
     func disputes(since: Timestamp, send: Send) async throws(BooksFault) -> [ProcessorNotice]
@@ -44,6 +53,13 @@ public protocol ProcessorBooks: Sendable {
 
 extension ProcessorBooks {
     public var hasNumberedReports: Bool { false }
+    public var needsPositiveBalance: Bool { false }
+
+    public func unpaidBalances(since: Timestamp, send: Send) async throws(BooksFault)
+        -> [UnpaidBalance]
+    {
+        []
+    }
 
     public func formerBatch(after last: String?, since: Timestamp, send: Send)
         async throws(BooksFault) -> ProcessorBatch?
@@ -67,6 +83,25 @@ extension ProcessorBooks {
     public func disputes(since: Timestamp, send: Send) async throws(BooksFault) -> [ProcessorNotice]
     {
         []
+    }
+}
+
+/// Movements that are in no payout, because the balance at their processor is not positive.
+public struct UnpaidBalance: Hashable, Sendable, BinaryCodable {
+    /// That of the payments, which the processor may have converted.
+    public let currency: String
+    /// Earlier movements should have been in a payout.
+    public let since: Timestamp
+
+    public init(currency: String, since: Timestamp) {
+        self.currency = currency
+        self.since = since
+    }
+
+    public func encode(to writer: inout ByteWriter) { writer.fields(currency, since) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self.init(currency: try reader.field(), since: try reader.field())
     }
 }
 

@@ -68,6 +68,28 @@ extension PaystackConnector: ProcessorBooks {
         return try ProcessorBatch(name: "\(id)", day: CivilDay(time), lines: lines)
     }
 
+    public var needsPositiveBalance: Bool { true }
+
+    /// Adds up the list since the last settlement: Paystack's `/balance` is that for transfers.
+    public func unpaidBalances(since: Timestamp, send: Send) async throws(BooksFault)
+        -> [UnpaidBalance]
+    {
+        let settlements = try await list("/settlement", send: send) { _ in true }
+        let start = settlements.last?["settlement_date"].time ?? since
+        var (rest, sums) = (Optional(BookPeriod(start: start)), [String: Int128]())
+        // An account with longer lists than one part of each kind is not short of sales.
+        for _ in 0..<2 {
+            guard let period = rest, let part = try await listing(of: period, send: send) else {
+                break
+            }
+            for line in part.lines { sums[line.net.currency, default: 0] += Int128(line.net.units) }
+            rest = part.rest
+        }
+        return sums.filter { rest == nil && $0.value <= 0 }.keys.sorted().map {
+            UnpaidBalance(currency: $0, since: start)
+        }
+    }
+
     /// Lists the transactions, and then the refunds. The cursor has the list, its next page, and
     /// the lowest id so far: a new object pushes others on to the next page.
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?

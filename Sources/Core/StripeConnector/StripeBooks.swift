@@ -90,6 +90,40 @@ extension StripeConnector: ProcessorBooks {
             rest: rest.cursor == nil ? nil : rest)
     }
 
+    public var needsPositiveBalance: Bool { true }
+
+    /// An automatic payout leaves out the transactions that are still pending, for up to a week.
+    private static let pendingMilliseconds = 7 * CivilDay.milliseconds
+
+    public func unpaidBalances(since: Timestamp, send: Send) async throws(BooksFault)
+        -> [UnpaidBalance]
+    {
+        let balance = try await StripeLists.object(
+            StripeCall.list.get("/balance", []), .reports, send)
+        var found: [UnpaidBalance] = []
+        for funds in balance["available"].elements {
+            guard let amount = funds.amount("amount"), amount.units <= 0 else { continue }
+            let (path, query) = (
+                "/balance_transactions", [("currency", amount.currency), Self.sources] as Form
+            )
+            let newest = try await StripeLists.page(path, query, from: nil, send).objects
+            // A payout has emptied this balance.
+            if amount.units == 0, newest.first.map({ $0["type"] == "payout" }) ?? true { continue }
+            let payouts = try await StripeLists.page(
+                path, query + [("type", "payout")], from: nil, send)
+            var start = since
+            if let payout = payouts.objects.first?["source"], let time = payout.time("created") {
+                start = time.advanced(
+                    byMilliseconds: payout["automatic"] == true ? -Self.pendingMilliseconds : 0)
+            }
+            let converted = newest.compactMap { $0["source"].amount("amount")?.currency }
+            found += Set(converted + [amount.currency]).sorted().map {
+                UnpaidBalance(currency: $0, since: start)
+            }
+        }
+        return found
+    }
+
     public func disputes(
         since: Timestamp, send: Send
     ) async throws(BooksFault) -> [ProcessorNotice] {

@@ -1,5 +1,6 @@
 import Clearing
 import Cluster
+import Connectors
 import Environment
 import Gateway
 import Links
@@ -34,6 +35,10 @@ actor DeadlineWatch: LoopActor {
     private var lookedAt: [Bool: Timestamp] = [:]
     private var sweptAt: [Bool: Timestamp] = [:]
     private var delay: Delay?
+    /// By link.
+    private var inquiries: [String: UnpaidInquiry] = [:]
+    /// The modes whose last look at unsettled money has got an answer since.
+    private var answered: Set<Bool> = []
 
     /// The longest delay, for a link without a reader.
     private static let patience = Duration.seconds(20)
@@ -45,7 +50,9 @@ actor DeadlineWatch: LoopActor {
         loop = shard.loop
     }
 
-    var isDelayed: Bool { delay != nil }
+    var isDelayed: Bool {
+        delay != nil || !answered.isEmpty || inquiries.values.contains(where: \.isOpen)
+    }
 
     /// Older clusters report only what their releases did.
     private var watchesAll: Bool { shard.host.clusterVersion.supports(.breakActions) }
@@ -61,13 +68,29 @@ actor DeadlineWatch: LoopActor {
         shard.services.wake()
     }
 
+    /// Takes a reader's answer, if it gives one. True while one is needed.
+    func take(_ balances: [UnpaidBalance]?, of link: String) -> Bool {
+        guard inquiries[link]?.isOpen == true else { return false }
+        guard let balances else { return true }
+        inquiries[link]?.take(balances)
+        answered.insert(links.contains { $0.name == link && $0.isLive })
+        shard.services.wake()
+        return false
+    }
+
     /// Only the chores call it, so one call runs at a time.
     func look(_ treasury: Treasury) async {
+        for link in links where inquiries[link.name]?.hasExpired(at: loop.now) == true {
+            _ = take([], of: link.name)
+        }
         for isLive in [false, true] where links.contains(where: { $0.isLive == isLive }) {
             let now = shard.clock.now(isLive: isLive)
             if lookedAt[isLive].map(CivilDay.init) != CivilDay(now) {
                 await lookAtPayments(isLive: isLive, at: now, treasury)
                 lookedAt[isLive] = now
+            }
+            if answered.remove(isLive) != nil, let time = sweptAt[isLive] {
+                await sweep(isLive: isLive, at: time, treasury)
             }
             while let time = dueSweep(isLive: isLive, at: now) {
                 await sweep(isLive: isLive, at: time, treasury)
@@ -162,11 +185,13 @@ actor DeadlineWatch: LoopActor {
             var rows: [MoneyRow] = []
             for wait in payment.waits where (wait.wait == .settlement) == isUnsettled {
                 let days = dayCount(at: wait.link)
-                guard wait.isOverdue(at: now, dayCount: days), isWatched(wait),
-                    let found = wait.overdueBreak(
-                        of: payment, dayCount: days, at: now, in: shard.host.clusterVersion),
-                    await replica.clearingBreak(found.id) == nil
-                else { continue }
+                guard wait.isOverdue(at: now, dayCount: days), isWatched(wait) else { continue }
+                let version = shard.host.clusterVersion
+                let found =
+                    isUnsettled && isUnpaid(payment, madeAt: wait.since, at: wait.link, now)
+                    ? wait.unpaidBreak(of: payment, at: now, in: version)
+                    : wait.overdueBreak(of: payment, dayCount: days, at: now, in: version)
+                guard let found, await replica.clearingBreak(found.id) == nil else { continue }
                 rows.append(.break(found))
             }
             return rows
@@ -209,6 +234,19 @@ actor DeadlineWatch: LoopActor {
         shard.routing.directory.linksWithBooks.contains { $0.name == link }
     }
 
+    private func needsPositiveBalance(_ link: String) -> Bool {
+        hasBooks(link) && shard.host.clusterVersion.supports(.merchantControls)
+            && (shard.routing.directory.connector(of: link) as? any ProcessorBooks)?
+                .needsPositiveBalance == true
+    }
+
+    private func isUnpaid(
+        _ payment: Payment, madeAt time: Timestamp, at link: String, _ now: Timestamp
+    ) -> Bool {
+        let currency = payment.terms.amount.currency.code
+        return inquiries[link]?.covers(currency, madeAt: time, on: CivilDay(now)) == true
+    }
+
     private func dayCount(at link: String) -> Int {
         links.first { $0.name == link }?.overdueDayCount ?? source(link)?.mapping?.overdueDayCount
             ?? Wait.usualOverdueDayCount
@@ -247,7 +285,21 @@ actor DeadlineWatch: LoopActor {
                     case let link = links.first(where: { $0.name == name }),
                     link?.isLive ?? isLive == isLive
                 else { continue }
-                late.insert(name)
+                var isExplained = false
+                if needsPositiveBalance(name) {
+                    guard
+                        inquiries[name, default: UnpaidInquiry()].isReady(
+                            on: CivilDay(now), isLive: isLive, at: loop.now)
+                    else { continue }
+                    if inquiries[name]?.hasBalances == true,
+                        let payment = await replica.payment(PaymentID(stem: line.id.stem)),
+                        isUnpaid(payment, madeAt: line.created, at: name, now)
+                    {
+                        guard payment.awaitedByMerchant > 0 else { continue }
+                        isExplained = true
+                    }
+                }
+                if !isExplained { late.insert(name) }
                 // One break is enough for a link that has no way to settle anything.
                 guard link == nil || source(name) != nil || hasBooks(name),
                     counts[name, default: 0] < Self.unsettledCountMax,

@@ -29,6 +29,8 @@ private func differences(
         return try spool.compare()
     }
     #expect(report.inFlight.isEmpty)
+    #expect(report.differences.allSatisfy { $0.reason == .breaks })
+    #expect(report.differences.isEmpty == report.breaks.isEmpty)
     return report.breaks.map(\.detail)
 }
 

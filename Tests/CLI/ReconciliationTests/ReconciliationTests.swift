@@ -10,8 +10,10 @@ private typealias Kind = ReconciliationReport.Break.Kind
 private func compare(
     _ payments: [PaymentRecord], _ rows: [AcquirerTransaction], before: [PaymentRecord]? = nil
 ) -> ReconciliationReport {
-    Reconciliation.compare(
+    let report = Reconciliation.compare(
         before: before ?? payments, journals: [("acquirer", rows)], after: payments)
+    #expect(report.differences.filter { $0.reason == .unexplained } == [])
+    return report
 }
 
 private func kinds(_ payments: [PaymentRecord], _ rows: [AcquirerTransaction]) -> [Kind] {

@@ -137,3 +137,26 @@ def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:
         demo.tell("demo", "kill", "acquirer-1")
         skip_time(demo, "15d")
         eventually(lambda: f"{ids[0]}:unconfirmed-0" in [it["id"] for it in breaks(demo)])
+
+
+def test_money_in_a_balance_that_is_not_positive_is_not_missing(tmp_path: Path) -> None:
+    with started(ProcessorDemo(tmp_path / "demo", "stripe")) as demo:
+        shop, theirs = Merchant(demo, "manual"), demo.processor("stripe")
+        dollars, euros = shop.pay(9000), shop.pay(8000, currency="eur")
+        theirs.control("settle")
+        eventually(lambda: (shop.balance(), shop.balance("eur")) == ((0, 8970), (0, 7970)))
+        # In euros, a refund and its return leave zero. In dollars, a refund exceeds a later sale.
+        refund = shop.v1.refunds.create({"payment_intent": euros.id})
+        theirs.control("return")
+        eventually(lambda: shop.v1.refunds.retrieve(refund.id).status == "failed")
+        shop.v1.refunds.create({"payment_intent": dollars.id})
+        sale = shop.pay(1000)
+        skip_time(demo, "15d")
+        [found] = eventually(lambda: breaks(demo))
+        assert (found["kind"], found["subject"]) == ("late", sale.id)
+        assert "its balance is not positive" in found["detail"]
+
+        shop.pay(20_000)
+        theirs.control("settle")
+        eventually(lambda: breaks(demo) == [])
+        assert len(breaks(demo, "--all")) == 1

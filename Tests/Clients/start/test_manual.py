@@ -124,7 +124,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     assert "Nothing is open" in eventually(lambda: follow("2. See what is open"))
     printed += follow("5. Check the copy")
     assert "a sale of €20.99" in printed and "it is now pi_" in printed
-    assert "No break. The sums differ by operators' bookings" in printed
+    assert "No break" in printed and "with an operator's booking" in printed
     assert received() == [1099, 2099]
 
     # The doctor's commands: a start leaves a running node alone, and a restart replaces it.

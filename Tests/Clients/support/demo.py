@@ -207,6 +207,7 @@ class Demo:
         """Our books and the acquirer's agree, once what is under way has ended."""
         done = self.reconcile("--wait", 60, timeout=90)
         assert done.returncode == 0, f"exit {done.returncode}\n{done.stdout}\n{done.stderr}"
+        assert "UNEXPLAINED" not in done.stdout, done.stdout
 
     # Its acquirer
 

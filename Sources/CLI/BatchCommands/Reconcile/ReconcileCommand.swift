@@ -151,7 +151,7 @@ struct ReconcileCommand: ParsableCommand {
         }
         switch output.format {
         case .json: Console.print(ReconcileText.json(report))
-        case .text: Console.print(ReconcileText.table(report, hasBank: !sides.banks.isEmpty))
+        case .text: Console.print(ReconcileText.table(report))
         }
         switch report.verdict {
         case .balanced: return

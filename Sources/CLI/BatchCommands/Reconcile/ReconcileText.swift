@@ -21,6 +21,8 @@ enum ReconcileText {
         let inFlightCount: Int
         let fileSources: [ReconciliationReport.FileSource]
         let doubts: [String]
+        let differences: [Difference]
+        let notCompared: [String]
     }
 
     static func json(_ report: ReconciliationReport) -> String {
@@ -32,7 +34,8 @@ enum ReconcileText {
                 payouts: report.payoutCount, flows: report.flows, losses: report.losses,
                 breakCount: report.breakCount,
                 inFlightCount: report.inFlightCount, fileSources: report.fileSources,
-                doubts: report.doubts))
+                doubts: report.doubts, differences: report.differences,
+                notCompared: notCompared(report)))
     }
 
     static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
@@ -53,7 +56,7 @@ enum ReconcileText {
         }.joined()
     }
 
-    static func table(_ report: ReconciliationReport, hasBank: Bool) -> String {
+    static func table(_ report: ReconciliationReport) -> String {
         var parts = [
             "\(report.paymentCount) payments with \(report.attemptCount) attempts, "
                 + (report.transactionCount == 0 && !report.fileSources.isEmpty
@@ -62,7 +65,8 @@ enum ReconcileText {
                         + " (including refunds)")
         ]
         if !report.totals.isEmpty { parts.append(totals(report)) }
-        if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }
+        if !report.flows.isEmpty { parts.append(flows(report, hasBank: report.comparesBank)) }
+        if !report.differences.isEmpty { parts.append(differences(report)) }
         if report.flows.contains(where: { $0.converted != 0 }) { parts.append(conversions(report)) }
         if !report.fileSources.isEmpty { parts += [fileSources(report), limitsOfFiles] }
         if !report.losses.isEmpty { parts.append(losses(report)) }
@@ -71,22 +75,59 @@ enum ReconcileText {
             let lines = report.inFlight.map { "  \($0.payment)  \($0.detail)" }
             parts.append("In flight, \(lines.count):\n" + lines.joined(separator: "\n"))
         }
-        let count = report.fileSources.reduce(0) { $0 + $1.awaited }
+        let omitted = notCompared(report)
+        if !omitted.isEmpty { parts.append("Not compared: \(omitted.joined(separator: "; ")).") }
         switch report.verdict {
-        case .balanced where report.flows.contains(where: { $0.adjusted != 0 }):
-            let awaited = count > 0 ? ", and by \(count) that await a file" : ""
-            parts.append("No break. The sums differ by operators' bookings\(awaited).")
-        case .balanced where !report.fileSources.isEmpty:
-            parts.append(
-                "No break in the files so far." + (count > 0 ? " \(count) await a file." : ""))
-        case .balanced where report.totals.contains(where: { $0.ours != $0.theirs }):
-            parts.append("No break. The sums can differ until every processor has reported.")
-        case .balanced:
-            parts.append("Both sides say the same." + (hasBank ? " So does the bank." : ""))
+        case .balanced: parts.append(agreement(report))
         case .inFlight: parts.append("No break; \(report.inFlightCount) in flight.")
         case .broken: parts.append("BREAKS: \(report.breakCount)")
         }
         return parts.joined(separator: "\n\n")
+    }
+
+    /// The last line of a report without breaks.
+    private static func agreement(_ report: ReconciliationReport) -> String {
+        let differences = report.differences
+        let count = report.fileSources.reduce(0) { $0 + $1.awaited }
+        let awaited = count > 0 ? " \(count) await a file." : ""
+        let start = report.fileSources.isEmpty ? "No break." : "No break in the files so far."
+        if differences.contains(where: { $0.reason == .unexplained }) {
+            return start + " A difference between the sums is UNEXPLAINED."
+        }
+        if !differences.isEmpty { return "\(start) The sums differ as listed above.\(awaited)" }
+        guard report.fileSources.isEmpty, report.flows.allSatisfy({ $0.adjusted == 0 }) else {
+            return start + awaited
+        }
+        return "Both sides say the same."
+            + (report.comparesBank ? " So do the bank's transfers and payouts." : "")
+    }
+
+    private static func notCompared(_ report: ReconciliationReport) -> [String] {
+        var omitted = report.hasProcessors ? ["holds at processors"] : []
+        if report.isOfPeriod {
+            omitted.append("transfers and payouts, which cut across periods")
+        } else if !report.comparesBank {
+            omitted.append("the sums that the bank has received")
+        }
+        if report.flows.contains(where: { $0.adjusted != 0 }) {
+            omitted.append("payments, payouts and transfers with an operator's booking")
+        }
+        return omitted
+    }
+
+    private static func differences(_ report: ReconciliationReport) -> String {
+        var table = TextTable("CURRENCY", "DIFFERENCE", "AMOUNT", "REASON")
+        for part in report.differences {
+            let name =
+                switch part.sum {
+                case .held, .captured, .refunded: "\(part.sum.rawValue): theirs - ours"
+                case .settled: "settled: acquirers - ledger"
+                case .received: "settled: bank - acquirers"
+                case .paidOut: "paid out: bank - ledger"
+                }
+            table.add(part.currency, name, "\(part.amount)", part.reason.text)
+        }
+        return table.text
     }
 
     private static let limitsOfFiles = """
@@ -122,7 +163,8 @@ enum ReconcileText {
                 flow.currency, "ledger", "\(flow.settledInLedger)",
                 hasBank ? "\(flow.paidOutInLedger)" : "-")
             table.add(flow.currency, "acquirers", "\(flow.settledByAcquirers)", "-")
-            if flow.keptByAcquirers != 0 {
+            // With a bank, they are among the differences.
+            if flow.keptByAcquirers != 0, !hasBank {
                 table.add(flow.currency, "their fees", "\(-flow.keptByAcquirers)", "-")
             }
             for (side, sum) in [

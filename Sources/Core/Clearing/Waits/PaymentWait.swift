@@ -37,7 +37,8 @@ public struct PaymentWait: Hashable, Sendable {
 
     /// Whether a break has the id of a wait.
     public static func owns(_ found: ClearingBreak) -> Bool {
-        found.kind == .missingWithThem
+        if found.kind == .late { return found.booking == nil && found.detail.hasSuffix(unpaid) }
+        return found.kind == .missingWithThem
             && ["txn_", "\(found.subject):unconfirmed", "\(found.subject):undecided"]
                 .contains(where: found.id.hasPrefix)
     }
@@ -85,6 +86,24 @@ public struct PaymentWait: Hashable, Sendable {
             id: id, kind: .missingWithThem, source: link, subject: "\(payment.id)", detail: detail,
             since: now
         ).with(money, in: version)
+    }
+
+    private static let unpaid =
+        "the processor pays nothing out while its balance is not positive: await further sales, "
+        + "or add funds there"
+
+    /// Its break while the processor's balance is not positive. Nil unless the merchant waits for
+    /// money of the payment: nothing is missing.
+    public func unpaidBreak(of payment: Payment, at now: Timestamp, in version: ClusterVersion)
+        -> ClearingBreak?
+    {
+        guard payment.awaitedByMerchant > 0, case .transaction(let id, let item)? = subject else {
+            return nil
+        }
+        return ClearingBreak(
+            id: id.description, kind: .late, source: link, subject: "\(payment.id)",
+            detail: "pending since \(CivilDay(since)), as \(Self.unpaid)", since: now
+        ).with(BreakMoney(awaiting: item, of: payment), in: version)
     }
 }
 
@@ -134,6 +153,13 @@ extension Payment {
             add(.settlement, .transaction(pending.id, item), since: pending.entry.at)
         }
         return found
+    }
+
+    /// The merchant's gain from its transactions that are not settled, in minor units.
+    public var awaitedByMerchant: Int64 {
+        BalanceTransaction.Source.payment(self).transactions.reduce(0) {
+            $1.availableSince == nil ? $0 + $1.entry.merchantNet : $0
+        }
     }
 
     /// The ids of the breaks that waits of `before` may have, which have ended in this state.

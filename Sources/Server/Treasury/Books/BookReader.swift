@@ -103,6 +103,7 @@ actor BookReader: LoopActor {
             let own = source.merchant.map { view.place(of: $0.stem.slot) }
             let places = served().filter { view.has($0) && (own == nil || own == $0) }
             if places.isEmpty { fetches.tried(source, at: loop.now, hasFailed: false) }
+            if fetches.isDue(source, at: loop.now) { await tellUnpaid(of: client, to: places) }
             guard !isStopped, !places.isEmpty, fetches.isDue(source, at: loop.now),
                 rounds.isDue(source, at: loop.now)
             else { continue }
@@ -114,6 +115,25 @@ actor BookReader: LoopActor {
             while await readNext(of: client, for: places, window) {}
             fetches.tried(source, at: loop.now, hasFailed: hasFailed)
             rounds.note(source, begunAt: start, isFinished: !hasFailed && !isUnfinished)
+        }
+    }
+
+    /// Reads the balances only for shards with overdue money.
+    private func tellUnpaid(of client: BooksClient, to places: [Int]) async {
+        guard client.needsPositiveBalance, client.source.merchant == nil,
+            directory.clusterVersion.supports(.merchantControls)
+        else { return }
+        var balances: [UnpaidBalance]?
+        for place in places {
+            guard await ask(.unpaid(link: link.name, nil), of: place) != nil else { continue }
+            do throws(BooksFault) {
+                if balances == nil { balances = try await client.unpaidBalances() }
+            } catch {
+                // The next visit retries. A balance that is unreadable explains nothing.
+                if case .unavailable = error { return }
+                balances = []
+            }
+            _ = await ask(.unpaid(link: link.name, balances), of: place)
         }
     }
 

@@ -121,6 +121,12 @@ package struct BooksClient: Sendable {
         return lines.sorted { ($0.at ?? since, $0.kind.turn) < ($1.at ?? since, $1.kind.turn) }
     }
 
+    var needsPositiveBalance: Bool { books.needsPositiveBalance }
+
+    func unpaidBalances() async throws(BooksFault) -> [UnpaidBalance] {
+        try await books.unpaidBalances(since: since, send: send)
+    }
+
     func disputes(since: Timestamp) async throws(BooksFault) -> [ProcessorNotice] {
         try await books.disputes(since: since, send: send)
     }

@@ -1,4 +1,5 @@
 package import Clearing
+package import Connectors
 package import Gateway
 import Payments
 package import Primitives
@@ -22,6 +23,9 @@ package enum BooksAsk: Hashable, Sendable {
     case submitted(Submission, refusal: String?)
     /// A processor's list of a restore's window. From version 21 on.
     case adopt([ProcessorRecord])
+    /// Gives a link's unpaid balances. Without them, the answer has an account if the shard needs
+    /// them. From version 26 on.
+    case unpaid(link: String, [UnpaidBalance]?)
 }
 
 /// Evidence that waits for the owner of its link.
@@ -42,6 +46,7 @@ extension BooksAsk: BinaryCodable {
         case .obstruct(let source, let last, let reason): writer.fields(3, source, last, reason)
         case .skip(let source, let name): writer.fields(4, source, name)
         case .adopt(let records): writer.fields(20, records)
+        case .unpaid(let link, let balances): writer.fields(21, link, balances)
         case .submissions: writer.fields(5)
         case .submitted(let submission, let refusal): writer.fields(6, submission, refusal)
         }
@@ -58,6 +63,7 @@ extension BooksAsk: BinaryCodable {
                 try reader.field(), last: try reader.field(), reason: try reader.field())
         case 4: self = .skip(try reader.field(), through: try reader.field())
         case 20: self = .adopt(try reader.field())
+        case 21: self = .unpaid(link: try reader.field(), try reader.field())
         case 5: self = .submissions
         case 6: self = .submitted(try reader.field(), refusal: try reader.field())
         case 7: self = .portion(try reader.field(), isAgreed: true)

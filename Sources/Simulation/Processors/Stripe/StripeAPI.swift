@@ -129,9 +129,11 @@ enum StripeAPI {
             return try book.disputes.list(url, &form) { intent == nil || $0.intent == intent }
         case "GET balance_transactions":
             let (payout, type) = (form.text("payout"), form.text("type"))
+            let currency = form.text("currency")
             if let payout, try !book.payouts.get(payout).isAutomatic { throw .invalid("payout") }
             return try book.transactions.list(url, &form) {
                 (payout == nil || $0.payout == payout) && (type == nil || $0.type == type)
+                    && (currency == nil || $0.currency == currency)
             }
         case "GET payment_intents/ID", "GET setup_intents/ID", "GET checkout/sessions/ID",
             "GET charges/ID", "GET refunds/ID", "GET disputes/ID", "GET payouts/ID",
