@@ -151,6 +151,7 @@ def test_the_debt_and_the_credit_of_lost_invoices_count_once(site: Site) -> None
     page = v1.checkout.sessions.create(order | {"success_url": "https://shop.example"}).url
     assert "problem=unavailable" in checkout.send_form(page)
     again = v1.invoices.finalize_invoice(draft(v1, debtor), {"expand": ["payments"]})
+    assert "problem=unavailable" in checkout.send_form(again.hosted_invoice_url)
     intent = again.payments.data[0].payment.payment_intent
     for request in (
         lambda: v1.invoices.pay(again.id),

@@ -98,8 +98,8 @@ extension BillingRefusal {
         BillingRefusal(
             .invalid,
             "This includes a balance or an invoice item that may have been paid before the gateway "
-                + "was restored. Correct the customers' balances, confirm the notice in "
-                + "/v1/restore_notices, and send a new request.",
+                + "was restored. If it was, void this invoice and correct the customer's balance. "
+                + "Then confirm the notice in /v1/restore_notices, and send a new request.",
             code: "restore_unconfirmed")
     }
 }

@@ -186,7 +186,11 @@ struct BillingPages: PageHandler {
         presence.keepsCard = keepsCard
         let reply = await perform(command(presence), for: visit, form: "card " + entry.name)
         // The invoice takes no money now, and its page tells why.
-        if case .outcome(.refused(.object(.billing), _), _) = reply { return nil }
+        if case .outcome(.refused(.object(.billing(let refusal)), _), _) = reply,
+            refusal != .restoreUnconfirmed
+        {
+            return nil
+        }
         let progress = try reply.progress(isCard: true)
         if case .declined? = progress, case .outcome(_, replayOf: nil) = reply {
             await context.countDecline(of: caller)
