@@ -1,3 +1,4 @@
+import Environment
 package import Gateway
 package import Payments
 package import Primitives
