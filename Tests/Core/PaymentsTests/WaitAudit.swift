@@ -70,6 +70,7 @@ struct WaitAudit {
             return opensBreak(wait, after: count)
                 && (payment.needsLeader || wait.wait == .refund || wait.wait == .dispute)
         case .overdueDays: return opensBreak(wait, after: 15)
+        case .terms: return false
         case .atOnce:
             return payment.unprovenAttempt != nil || payment.surpluses.contains(where: \.isRefused)
         }

@@ -48,7 +48,7 @@ public struct PaymentWait: Hashable, Sendable {
         switch wait.deadline {
         case .days(let count): since.advanced(byMilliseconds: count * CivilDay.milliseconds) <= now
         case .overdueDays: CivilDay(since).advanced(by: Int64(dayCount)) < CivilDay(now)
-        case .timeout, .expiry, .inherited, .atOnce: false
+        case .timeout, .expiry, .inherited, .atOnce, .terms: false
         }
     }
 
