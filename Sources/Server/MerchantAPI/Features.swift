@@ -87,7 +87,7 @@ extension MerchantRecord {
         case .taxRate(let rate): rate
         case .testClock(let clock): clock
         case .billingSettings(let settings): settings
-        case .promotionCodeEntry, .cardStanding: nil
+        case .promotionCodeEntry, .cardStanding, .controlDefaults: nil
 
         case .move(let move): move
         case .moveFinding(let finding): finding

@@ -1,3 +1,4 @@
+import Cluster
 package import Node
 import Payments
 import Primitives
@@ -78,7 +79,7 @@ package struct ControlInput: AdminInput {
         guard (merchant == nil) == action.isDefault else { throw .wrong("merchant") }
         let terms = action.sets ? try terms(of: kind) : nil
         guard await node.supports(.merchantControls) else {
-            throw .tooOld(await node.cluster.obstacle(to: .merchantControls))
+            throw .tooOld(await ControlStore(node).olderNode)
         }
         let before = try await present(on: node)[kind]?.terms
         let scope = action.isDefault ? "for new merchants, " : ""

@@ -26,6 +26,9 @@ package actor ControlStore: NodePart {
     /// Of 100 payments: some seconds, where the leader is in another region.
     private static let pageCountMax = 20
 
+    /// A node that keeps the cluster from having controls.
+    package var olderNode: String? { cluster.obstacle(to: .merchantControls) }
+
     /// Nil when the operators' shard does not answer.
     package func defaults() async -> MerchantControls? {
         guard cluster.version.supports(.merchantControls) else { return MerchantControls() }
