@@ -1,3 +1,4 @@
+import Cluster
 import ConfigText
 import Environment
 package import Gateway
