@@ -1,3 +1,4 @@
+import Clearing
 import Payments
 import Primitives
 import Records
@@ -17,12 +18,17 @@ final class ControlledShop {
     private var fresh: [PaymentID] = []
     /// The sales that were certainly decided under a daily volume.
     private var limited: Set<PaymentID> = []
+    /// The refusals since then by a control that was not known.
+    private var surprises: [(kind: ControlKind, at: Duration)] = []
     private var found: [String] = []
 
     /// Apart from the amounts of other workloads.
     private static let amounts: ClosedRange<Int64> = 30_000...40_000
     /// One sale fits, and two do not.
     private static let dailyVolume: Int64 = 55_000
+    private static let refusals: [String: ControlKind] = [
+        "payments_paused": .pause, "daily_volume_exceeded": .dailyVolume,
+    ]
 
     /// - Parameter isShared: whether other workloads need its payments and refunds to succeed.
     init(
@@ -57,10 +63,9 @@ final class ControlledShop {
         let sale =
             "amount=\(amount)&currency=\(currency)&confirm=true&payment_method=pm_card_\(card)"
         client.send("POST", "/v1/payment_intents", sale) { [self] answer in
-            if let code = answer["error"]?["code"]?.text,
-                ["payments_paused", "daily_volume_exceeded"].contains(code)
-            {
+            if let code = answer["error"]?["code"]?.text, let kind = Self.refusals[code] {
                 run.count(code)
+                if controls[kind] == nil { surprises.append((kind, run.world.elapsed)) }
             }
             guard let id = answer["id"]?.text.flatMap({ PaymentID($0) }) else { return }
             witness.sales[id] = controls
@@ -86,7 +91,11 @@ final class ControlledShop {
             if wasUnder(.pause) { found.append("P2 \(id) was made under a pause") }
             if wasUnder(.dailyVolume) { limited.insert(id) }
         }
-        fresh = []
+        for (kind, time) in surprises
+        where officer.known[kind] == nil && !run.operations.mayHaveLost(answeredAt: time) {
+            found.append("P7 a \(kind.rawValue) that \(merchant) does not have refused a sale")
+        }
+        (fresh, surprises) = ([], [])
     }
 
     /// Asks for a payout of each currency, and leaves some money to the schedule.

@@ -1,4 +1,5 @@
 import Chaos
+import Clearing
 import Cluster
 import Environment
 import Gateway
@@ -116,7 +117,8 @@ private actor Listener: ShardService {
     private var overtakenAt: [MerchantID: Timestamp] = [:]
 
     init(_ witness: PayoutWitness, _ shard: ShardGateway) {
-        (self.witness, self.shard, loop) = (witness, shard, shard.loop)
+        (self.witness, loop) = (witness, shard.loop)
+        self.shard = shard
     }
 
     nonisolated func committed(_ events: [ShardEvent]) {
@@ -132,6 +134,8 @@ private actor Listener: ShardService {
                 overtakenAt[scope.merchant] = shard.clock.now(isLive: false)
             }
         case .recordChanged(.account(let account), _): changeCounts[account.id, default: 0] += 1
+        case .recordChanged(.money(.adjustment(let one)), _) where !one.isReserve:
+            changeCounts[one.owner.merchant, default: 0] += 1
         case .recordChanged(.money(.payout(let payout)), _):
             let merchant = payout.terms.owner.merchant
             // A copy only records the orders that its original has begun.
