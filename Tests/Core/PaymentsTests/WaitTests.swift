@@ -59,6 +59,7 @@ struct WaitTests {
         case .review: .review
         case .restore: .restore
         case .reserve, .delay: .reserve
+        case .debt, .debtWithoutRate: .debt
         case .noBankAccount: .bankAccount
         // A fraction goes with later sales, and a cluster without a bank makes no payouts.
         case .fraction, .noBank: nil

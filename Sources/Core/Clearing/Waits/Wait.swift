@@ -8,7 +8,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
     // Of the treasury.
     case transfer, departure, order, payout, review
     case bankAccount = "bank account"
-    case restore, reserve
+    case restore, reserve, debt
 
     public enum Deadline: Hashable, Sendable {
         /// The link's `answer_timeout`, or the next leader, gives the request up.
@@ -45,7 +45,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
         case .dispute: .days(Self.disputeDayCount)
         case .reserve: .terms
         case .settlement: .overdueDays
-        case .proof, .refusedSurplus, .departure, .review, .bankAccount, .restore: .atOnce
+        case .proof, .refusedSurplus, .departure, .review, .bankAccount, .restore, .debt: .atOnce
         }
     }
 }
