@@ -1,3 +1,4 @@
+import Payments
 public import Primitives
 
 // A shard's posting log in one mode, from version 26 of the cluster on. Its marks only advance:
