@@ -165,6 +165,14 @@ final class DeviceWorkload: Workload {
             $0.payment.merchant == merchant && $0.payment.terms.amount.minorUnits == sale.amount
                 && (isAdopted ? $0.payment.isAdopted : $0.payment.offline?.device != nil)
         }
+        // On a hold's last day the copy's capture cannot wait, and is refused beside the lost one.
+        // The processor's report brings that only after the device's audit.
+        if run.operations.restoreCount > 0, let payment = own?.payment,
+            payment.amountReceived == sale.amount,
+            payment.attempts.last?.hold?.captures.first?.refusalCode != nil
+        {
+            return true
+        }
         if let own, own.causes.contains(.failedCapture) {
             // A jump of days between the approval and the capture ends the hold.
             let hasLapsed = haveClocksJumped && own.theirs.last?.count(.expiry) ?? 0 > 0
