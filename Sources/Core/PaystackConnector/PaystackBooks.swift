@@ -75,7 +75,7 @@ extension PaystackConnector: ProcessorBooks {
         -> [UnpaidBalance]
     {
         let settlements = try await list("/settlement", send: send) { _ in true }
-        let start = settlements.last?["settlement_date"].time ?? since
+        let start = settlements.last.flatMap { $0.created ?? $0["settlement_date"].time } ?? since
         var (rest, sums) = (Optional(BookPeriod(start: start)), [String: Int128]())
         // An account with longer lists than one part of each kind is not short of sales.
         for _ in 0..<2 {

@@ -180,7 +180,7 @@ def test_three_months_agree_with_the_statements(quarter: Quarter) -> None:
     assert "Equity:Conversion" in journal
     assert f"Liabilities:Reserves:Acct-{quarter.shop.id[5:]}" in journal
     assert r'"=1+1, \"Müller\"; Söhne \\" "charge"' in journal
-    assert sum(amount != 0 for amount in quarter.statements[days[-1]].values()) == 9
+    assert sum(amount != 0 for amount in quarter.statements[days[-1]].values()) == 10
     assert complaints(quarter, journal, days) == ""
     count = sum(len(it) for it in quarter.statements.values())
     assert complaints(quarter, journal, days, error=1).count("Balance failed") == count

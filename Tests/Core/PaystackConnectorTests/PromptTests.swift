@@ -225,6 +225,19 @@ import WebWire
         #expect(try await wallet.batch(after: second.name) == nil)
     }
 
+    @Test("a refund waits until later sales cover it") func unpaid() async throws {
+        func currencies() async throws -> [String] {
+            try await wallet.connector.unpaidBalances(since: Wallet.start) { wallet.answer($0) }
+                .map(\.currency)
+        }
+        #expect(try await currencies() == [])
+        _ = try wallet.send(wallet.refund(700).first)
+        wallet.pass(seconds: 1)
+        #expect(try await currencies() == ["kes"])
+        try wallet.sell()
+        #expect(try await currencies() == [])
+    }
+
     @Test("a deduction without a refund is a line of its own") func deduction() async throws {
         wallet.forgery = ("deducted_amount", "other")
         #expect(try await wallet.batch()?.lines.map(\.kind) == [.capture, .other, .payout])

@@ -51,6 +51,23 @@ import WebWire
         #expect(try await batch(after: second.name) == nil)
     }
 
+    @Test("a balance of zero is unpaid, unless a payout has emptied it")
+    func unpaid() async throws {
+        func currencies() async throws -> [String] {
+            try await connector.unpaidBalances(since: start) { sandbox.send($0) }.map(\.currency)
+        }
+        sandbox.account.settlementCurrency = "EUR"
+        let purchase = try Purchase(at: sandbox).charge()
+        #expect(try await currencies() == [])
+        sandbox.pass(days: 1)
+        #expect(try await currencies() == [])
+        try purchase.refund(400)
+        try purchase.effect()
+        #expect(try await currencies() == ["eur", "usd"])
+        sandbox.order(.returnRefunds(count: 1))
+        #expect(try await currencies() == ["eur", "usd"])
+    }
+
     @Test("lists are read across their pages, the oldest first")
     func pages() async throws {
         let amounts = Array(Int64(100)..<205)
