@@ -72,6 +72,13 @@ extension BillingInput {
 }
 
 extension Payment {
+    /// Whether a card's capture was refused, and its payer owes the whole amount. After a restore
+    /// that may happen before its invoice has followed the success.
+    public var hasLostCapture: Bool {
+        statusName == .canceled && amountCaptured > 0 && amountReceived == 0 && refunds.isEmpty
+            && attempts.last?.presence.regional == nil
+    }
+
     /// The amount that its customer does not owe again. Refunds and disputes leave it as it is.
     ///
     /// Nil without a capture: a restore may have lost the success that an invoice knows of.

@@ -66,6 +66,17 @@ struct LostCaptureTests {
         return world[id]
     }
 
+    @Test("an invoice that never saw the success may replace the payment, unless it has a refund")
+    func unseen() throws {
+        var sale = try captured(paidInvoice())
+        var refunded = sale
+        #expect(!sale.payment.hasLostCapture)
+        try refunded.run(.refund(amount: 100, reason: nil, metadata: []))
+        try sale.refuse()
+        try refunded.refuse()
+        #expect(sale.payment.hasLostCapture && !refunded.payment.hasLostCapture)
+    }
+
     @Test("the next renewal collects the lost amount, and the invoice stays paid")
     func renewal() throws {
         let id = try world.subscribe(world.price(1000))

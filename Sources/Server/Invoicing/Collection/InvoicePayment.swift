@@ -94,9 +94,10 @@ struct InvoicePayment {
         return isOwn ? invoice : nil
     }
 
-    /// Whether the invoice needs a second payment, as its first is an adopted hold that has ended.
+    /// Whether the invoice needs a second payment, as its first is a lost hold that has ended.
     func isEndedHold(_ payment: Payment, of invoice: Invoice) -> Bool {
-        guard payment.statusName == .canceled, payment.isAdopted, payment.amountCaptured == 0,
+        guard payment.statusName == .canceled,
+            payment.isAdopted && payment.amountCaptured == 0 || payment.hasLostCapture,
             invoice.status == .open, invoice.payment == payment.id,
             shard.host.clusterVersion.supports(.adoptionFacts)
         else { return false }

@@ -178,8 +178,8 @@ struct BillingChecks {
     /// Whether its first payment was a lost hold that has ended.
     private func isReplaced(_ invoice: Invoice) -> Bool {
         payments.values.contains {
-            $0.terms.details.invoice == invoice.id && $0.id != invoice.payment && $0.isAdopted
-                && $0.statusName == .canceled
+            $0.terms.details.invoice == invoice.id && $0.id != invoice.payment
+                && ($0.isAdopted || $0.amountCaptured > 0) && $0.statusName == .canceled
         }
     }
 
