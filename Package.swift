@@ -481,15 +481,16 @@ let simulation = layer(
         room(
             "Simulator",
             [
-                "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
-                "CardFiles", "CardText", "Chaos", "Clearing", "Cluster", "Connectors", "DebitLink",
-                "Dialects", "Edge", "EdgeWire", "Environment", "Firewall", "Gateway", "ISO20022",
-                "ISO8583", "ISO8583Connector", "Insight", "Keyring", "Lake", "Law", "Lifecycle",
-                "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Paillier",
-                "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
-                "Processors", "Records", "Recovery", "Resilience", "Risk", "Routing", "SQLiteDisk",
-                "Sanctions", "Settings", "StateStore", "StripeConnector", "Telemetry", "Topology",
-                "Treasury", "Vault", "WebWire", deque, heap,
+                "Accounting", "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank",
+                "CSwiftHooks", "CardFiles", "CardText", "Chaos", "Clearing", "Cluster",
+                "Connectors", "DebitLink", "Dialects", "Edge", "EdgeWire", "Environment",
+                "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Connector", "Insight",
+                "Keyring", "Lake", "Law", "Lifecycle", "Linearizability", "Links", "MAC",
+                "MerchantAPI", "Node", "Packs", "Paillier", "Payments", "PaystackConnector",
+                "PixConnector", "Primitives", "ProcessorHost", "Processors", "Records", "Recovery",
+                "Resilience", "Risk", "Routing", "SQLiteDisk", "Sanctions", "Settings",
+                "StateStore", "StripeConnector", "Telemetry", "Topology", "Treasury", "Vault",
+                "WebWire", deque, heap,
             ]),
     ])
 
