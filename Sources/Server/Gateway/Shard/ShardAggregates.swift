@@ -204,7 +204,7 @@ extension GatewayAggregate: ShardAggregate {
 
     public func row(key: AggregateKey) -> AggregateRow {
         var writer = ByteWriter(capacity: 608)
-        let owner: String
+        var owner = ""
         var created: Int64 = 0
         var version: UInt64 = 0
         var isOpen = false
@@ -232,7 +232,6 @@ extension GatewayAggregate: ShardAggregate {
             if case .inFlight = record.state { isOpen = true }
         case .books(let balances, let name):
             writer.fields(name, balances)
-            owner = ""
         case .shard(let facts):
             writer.fields(facts.nextTraceSequence, facts.stamp)
             if let tenure = facts.tenure {
@@ -242,7 +241,6 @@ extension GatewayAggregate: ShardAggregate {
                 if facts.era > 0 || facts.hasTerminals { writer.fields(facts.era) }
                 if facts.hasTerminals { writer.fields(true) }
             }
-            owner = ""
         case .attempt(let place), .place(let place):
             writer.fields(place.payment, UInt64(place.number), place.created)
             if !place.owner.isEmpty { writer.fields(place.owner) }
@@ -265,15 +263,12 @@ extension GatewayAggregate: ShardAggregate {
             isOpen = header.isOpen
         case .feed(let page):
             writer.fields(page)
-            owner = ""
             created = page.lastAt.milliseconds
         case .eventCopy(let copy):
             writer.fields(copy.record, copy.before, copy.at)
-            owner = ""
             created = copy.at.milliseconds
         case .delivery(let progress):
             writer.fields(progress)
-            owner = ""
         case .money(let row):
             writer.fields(row)
             (owner, created, isOpen) = row.columns
@@ -282,7 +277,6 @@ extension GatewayAggregate: ShardAggregate {
             (owner, created) = (totals.owner.listText, totals.hour)
         case .turnover(let turnover):
             writer.fields(turnover)
-            owner = ""
         case .auditPlace(let place):
             writer.fields(place)
             (owner, created) = ("\(place.merchant)", Int64(clamping: place.request))
@@ -291,7 +285,6 @@ extension GatewayAggregate: ShardAggregate {
             (owner, created) = (row.owner, row.created)
         case .postings(let head):
             writer.fields(head)
-            owner = ""
         case .changes(let page):
             writer.fields(page)
             (owner, created) = ("", page.lastAt.milliseconds)
@@ -300,7 +293,6 @@ extension GatewayAggregate: ShardAggregate {
             (owner, created) = (charge.list, charge.rank)
         case .backup(let row):
             writer.fields(row)
-            owner = ""
             // Also a closed one: the index lists them without the many rows of adopted requests.
             if case .doubt = row { isOpen = true }
         }
