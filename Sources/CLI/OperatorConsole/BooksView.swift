@@ -29,8 +29,8 @@ struct BooksView: Encodable {
 
     init(_ parameters: [String: String], from source: BooksSource) throws {
         guard let isLive = ["live": true, "test": false][parameters["mode"]],
-            let first = CivilDay(parameters["from"] ?? ""),
-            let last = CivilDay(parameters["through"] ?? ""), first <= last
+            let first = CivilDay(written: parameters["from"] ?? ""),
+            let last = CivilDay(written: parameters["through"] ?? ""), first <= last
         else {
             throw ConsoleRefusal(
                 400, "this is no period",
