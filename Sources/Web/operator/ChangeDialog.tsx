@@ -121,13 +121,13 @@ function describe(change: Change): ChangeWords {
   }
 }
 
-function Result({ outcome, done }: { outcome: Outcome; done: string }): JSX.Element {
+function Result({ outcome, done }: { outcome: Outcome; done?: string }): JSX.Element {
   const text = sentence(outcome.text);
   switch (outcome.state) {
     case "done":
       return (
         <>
-          <Notice tone="good">{done}</Notice>
+          <Notice tone="good">{done ?? text}</Notice>
           {outcome.warning && <Notice tone="warn">{sentence(outcome.warning)}</Notice>}
         </>
       );

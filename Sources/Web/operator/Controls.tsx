@@ -104,7 +104,6 @@ function Buttons(props: { kind: Kind; present?: Control; merchant: string }): JS
     title: `${verb} the ${name}`,
     verb,
     lead: action === "set" ? `${effect} ${scope}` : scope,
-    done: `The ${name} is ${action === "set" ? "set" : "lifted"}.`,
     path: `controls/${action}${merchant ? "" : "-default"}`,
     fixed: merchant ? { merchant, control } : { control },
     inputs: [...(action === "set" ? inputs(present) : []), REASON],

@@ -25,7 +25,6 @@ function Buttons({ merchant, name, amount, currency }: Debt): JSX.Element {
     title: `${verb}: ${name}`,
     verb,
     lead: `${merchant} owes ${formatAmount(amount, currency)} in ${mode} mode. ${effect}`,
-    done: "The amount is booked.",
     path: `debts/${action}`,
     fixed: { merchant, mode, currency },
     inputs: [

@@ -155,7 +155,8 @@ export interface ChangeWords {
   title: string;
   verb: string;
   lead: string;
-  done: string;
+  /** Without it, the dialog shows the node's answer. */
+  done?: string;
 }
 
 /** Turns a typed text into a parameter, or says what is wrong with it. */
