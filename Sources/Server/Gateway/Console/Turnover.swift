@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 package import Payments
 public import Primitives
@@ -117,7 +118,10 @@ extension GatewayMachine {
             turnover = found
         } else {
             let hasPast = table[.merchantBooks(scope, in: context.group)] != nil
-            turnover = Turnover(owner: MerchantMode(scope), countedFrom: hasPast ? day : nil)
+            // The posting log began with the same version: the merchant has sold nothing since.
+            let log = PostingHead(table[PostingLog.head(isLive: scope.isLive, in: context.group)])
+            let first = min(day, log?.since ?? day)
+            turnover = Turnover(owner: MerchantMode(scope), countedFrom: hasPast ? first : nil)
         }
         turnover.add(sales, in: scope.settlementCurrency, on: day)
         table.set(key, .turnover(turnover))
