@@ -531,7 +531,7 @@ groups:
       - alert: SunnyBreaks
         expr: |
           sunny_settlement_breaks + sunny_settlement_files_refused > 0
-          or sunny_reconcile_breaks > 0
+          or sunny_reconcile_breaks > 0 or sunny_reconcile_unexplained > 0
         for: 5m
         labels: {severity: warning}
         annotations:

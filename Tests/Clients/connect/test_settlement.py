@@ -177,6 +177,7 @@ def test_reconcile_finds_a_bank_that_differs(demo, tmp_path):
     assert done.returncode == 1
     assert "the bank received 4030" in done.stdout and "4000 with them" in done.stdout
     assert "\nsunny_reconcile_breaks 2\n" in metrics.read_text()
+    assert "\nsunny_reconcile_unexplained 0\n" in metrics.read_text()
 
     os.remove(file_of(demo, 2))
     demo.control("resend 2")

@@ -99,6 +99,9 @@ struct BooksCommand: ParsableCommand {
                     try file.add(text.bytes)
                     text.bytes.removeAll(keepingCapacity: true)
                 })
+            if format == .beancount, !books.hasEnded {
+                text.bytes += "\n; Not final: the period has not ended.\n".utf8
+            }
             try file.add(text.bytes)
             try file.finish()
             try options.tell(

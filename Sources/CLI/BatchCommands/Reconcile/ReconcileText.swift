@@ -39,11 +39,16 @@ enum ReconcileText {
     }
 
     static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
+        let unexplainedCount = report.differences.count { $0.reason == .unexplained }
         let gauges = [
             ("sunny_reconcile_breaks", "Breaks that the reconciliation found.", report.breakCount),
             (
                 "sunny_reconcile_in_flight", "Movements of money with an open outcome.",
                 report.inFlightCount
+            ),
+            (
+                "sunny_reconcile_unexplained", "Differences between sums that have no reason.",
+                unexplainedCount
             ),
             ("sunny_reconcile_payments", "Payments compared.", report.paymentCount),
             (
@@ -108,6 +113,8 @@ enum ReconcileText {
             omitted.append("transfers and payouts, which cut across periods")
         } else if !report.comparesBank {
             omitted.append("the sums that the bank has received")
+        } else {
+            omitted.append("the bank's balance and its other entries, such as repaid debts")
         }
         if report.flows.contains(where: { $0.adjusted != 0 }) {
             omitted.append("payments, payouts and transfers with an operator's booking")
