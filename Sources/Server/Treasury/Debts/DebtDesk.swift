@@ -75,11 +75,16 @@ struct DebtDesk {
         let stem = owner.stem(of: "debt:\(verb):\(currency.code):\(booking.note)")
         if let known: Adjustment = await replica.stored(stem) {
             let text =
-                "\(known.amount.formatted) were booked as \(verb) with this note on "
-                + "\(CivilDay(known.created)): a further booking needs another note"
+                "nothing more is booked: this note has \(known.amount.formatted) \(verb) since "
+                + "\(CivilDay(known.created)). A further booking needs another note"
             return known.amount == booking.amount ? .done(text) : .refused(text)
         }
         if let reason = booking.refusal(in: books) { return .refused(reason) }
+        guard booking.isRepaid || !shard.window.holdsPayouts(isLive: owner.isLive) else {
+            return .refused(
+                "sales that a restore has lost may cover the debt: wait until sunny backup window "
+                    + "shows no open window")
+        }
         if !isTrial {
             let bank = treasury.sources.first { $0.isBank && $0.isLive == owner.isLive }
             let adjustment = booking.adjustment(
