@@ -10,6 +10,7 @@ import pytest
 import stripe
 from support.checkout import new_session, send_form
 from support.demo import Demo, run
+from support.device import Device
 from support.money import DISPUTE_FEE, Merchant, advance, operate
 from support.reports import report, rows_of
 from support.waiting import eventually
@@ -66,6 +67,18 @@ def test_a_pause_stops_new_payments_and_nothing_else(cluster: Demo) -> None:
 
     control(shop, "lift", "pause")
     assert intents.create(*sale).status == intents.confirm(later.id).status == "succeeded"
+
+
+def test_a_pause_admits_only_the_earlier_sales_of_a_device(cluster: Demo) -> None:
+    shop = Merchant(cluster)
+    old = Device(cluster.base, shop.key).allow()
+    control(shop, "set", "pause")
+    new = Device(cluster.base, shop.key)
+    earlier, later = old.sale(700, hours=-1), old.sale(800, hours=1)
+    assert old.codes(earlier, later) == ["accepted", "no_link"]
+    assert new.codes(new.sale(900, hours=-1)) == ["no_link"]
+    control(shop, "lift", "pause")
+    assert old.codes(later) == ["accepted"]
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:

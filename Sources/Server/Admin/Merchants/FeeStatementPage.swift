@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import ConfigText
 import Environment
@@ -6,6 +7,7 @@ import Node
 import Payments
 import Primitives
 import Records
+import Treasury
 
 /// `/admin/fee-statement?merchant=ID&mode=live&month=2026-11&after=txn_…`: a portion of the fees
 /// that a merchant has paid in a month of UTC. The caller adds up the portions' lines.
@@ -28,7 +30,7 @@ package struct FeeStatementPage: Codable, Sendable {
             ])
     }
 
-    /// Nil when the shard does not answer.
+    /// Nil when a shard does not answer.
     init?(_ node: Node, _ parameters: [String: String]) async {
         (merchant, month) = (parameters["merchant"] ?? "", parameters["month"] ?? "")
         refusal = "write the month as 2026-11"
@@ -51,6 +53,15 @@ package struct FeeStatementPage: Codable, Sendable {
         let reader = FeeReader(node, of: MerchantMode(merchant: id, isLive: isLive))
         refusal = "statements need version 15 of the cluster"
         guard await reader.hasReports else { return }
+        // A restore's lost payments come back with their own dates.
+        guard let answers = try? await MoneyOperations(node).ask(.window(.doubts(source: nil)))
+        else { return nil }
+        var isInDoubt = false
+        for case .doubts(let doubts) in answers {
+            for one in doubts where one.isOpen && one.isLive == isLive && !one.isBank {
+                if one.firstDay <= last, first <= one.lastDay { isInDoubt = true }
+            }
+        }
         // The month may end, and retention may remove rows, during the reading.
         guard let before = await reader.time(),
             let portion = await reader.portion(in: days, after: after),
@@ -61,7 +72,7 @@ package struct FeeStatementPage: Codable, Sendable {
             return
         }
         (lines, next) = (portion.fees.lines, portion.next?.description)
-        (hasEnded, refusal) = (days.upperBound.start <= before.now, nil)
+        (hasEnded, refusal) = (days.upperBound.start <= before.now && !isInDoubt, nil)
     }
 }
 

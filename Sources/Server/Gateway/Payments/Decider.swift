@@ -248,7 +248,15 @@ package actor Decider: LoopActor {
         guard let controls = await replica.account(owner.merchant)?.controls else { return nil }
         guard !controls.pausesPayments else { return .object(.unserved(.paymentsPaused)) }
         guard let limit = controls.dailyVolume else { return nil }
-        let rates = await converter(nil, isLive: owner.isLive)
+        // A rough rate is better than none: it only weighs currencies, and moves no money.
+        let table: RateTable? =
+            switch await options.rates?.installedRates() ?? .noPack {
+            case .loading: nil
+            case .noPack: InventedRates.table
+            case .pack(_, let known): RateTable(InventedRates.table.rates + known.rates)
+            }
+        let today = CivilDay(clock.nextStamp())
+        let rates = table.map { Converter(nil, table: $0, pack: nil, today: today) }
         return await volumes.refusal(
             of: amount, for: owner, within: limit, at: rates, reservingFor: payment)
     }
@@ -288,7 +296,19 @@ package actor Decider: LoopActor {
     private func decide(
         _ payment: Payment, _ command: PaymentCommand, _ terms: MerchantTerms, at time: Timestamp?
     ) async -> Result<[PaymentEvent], Refusal> {
-        if terms.isControlled, let amount = command.newAmount(of: payment),
+        // A device's sale from before the controls has begun: its goods are gone.
+        var isControlled = terms.isControlled
+        if isControlled, case .deferral(.begin(_, let presence, _, _)) = command,
+            let sale = presence.offline, let id = sale.device.flatMap({ DeviceID($0) }),
+            let device: Device = await replica.stored(id.stem),
+            let controls = await replica.account(payment.merchant)?.controls
+        {
+            let made = sale.storedAt.advanced(byMilliseconds: payment.isLive ? 0 : -clock.testLead)
+            isControlled = [controls[.pause], controls[.dailyVolume]].contains { control in
+                control.map { $0.since <= max(made, device.created) } == true
+            }
+        }
+        if isControlled, let amount = command.newAmount(of: payment),
             let refusal = await refusal(ofNew: amount, for: payment.mode, reservingFor: payment)
         {
             return .failure(refusal)
