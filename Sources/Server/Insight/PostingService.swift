@@ -49,6 +49,12 @@ package actor PostingService: AnsweringService {
         switch ask.part {
         case .close(let day):
             guard await keeper.close(before: day) else { return nil }
+            // A period is called final only once a restore would bring it back.
+            if await keeper.head()?.closedBefore ?? day >= day,
+                await shard.services.first((any ArchiveRole).self)?.archiveApplied() == false
+            {
+                return nil
+            }
             if summing.insert(ask.isLive).inserted {
                 loop.spawn { await self.sumMonths(isLive: ask.isLive) }
             }

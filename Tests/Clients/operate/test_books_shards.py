@@ -30,7 +30,6 @@ def test_an_ended_period_outlasts_a_split_and_a_restore(site: Site) -> None:
     assert books["has_ended"] and owed["debits"] == 1230
     must(*journal, *original.asked)
     written = file.read_bytes()
-    original.back_up()
     original.kill(*original.names)
 
     copy = SiteCluster(site, like=original).restore("--backup", backup)

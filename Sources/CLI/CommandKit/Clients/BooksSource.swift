@@ -49,7 +49,11 @@ package struct BooksSource {
                 case .oldVersion, .splitting: .tryAgain
                 case .notItemized, .removed, .tooLarge: .usage
                 }
-            throw CommandFailure(status, "\(failure)", remedy: failure.remedy)
+            var remedy = failure.remedy
+            if case .silent = failure {
+                remedy += "; an ended period also needs the backups' archive"
+            }
+            throw CommandFailure(status, "\(failure)", remedy: remedy)
         }
     }
 }

@@ -133,7 +133,8 @@ private struct SetPeriod: ParsableCommand {
             throw CommandFailure(
                 .usage,
                 "the period is not set, because it would remove data immediately: \(counts.text)",
-                remedy: "place any legal holds that you need, then run the command with --yes")
+                remedy: "place any legal holds that you need, export old months with "
+                    + "sunny books journal, then run the command with --yes")
         }
         try period.set(days: days)
     }
