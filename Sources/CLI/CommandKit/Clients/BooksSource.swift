@@ -2,6 +2,7 @@ package import Accounting
 package import Admin
 package import Clearing
 import ConfigText
+import Payments
 
 /// Reads the provider's books through a node, and adds them up in this process. Every call blocks.
 package struct BooksSource {
@@ -25,6 +26,18 @@ package struct BooksSource {
         try read(BooksReader(period, isJournal: true), opening) { try $0.forEach(line) }
     }
 
+    /// Each line balances by its form, but the openings come from many rows of all shards.
+    private static func checked(_ books: ProviderBooks) throws(CommandFailure) -> ProviderBooks {
+        let sums = Dictionary(
+            books.balances.map { ($0.currency.code, $0.opening) }, uniquingKeysWith: +)
+        guard let (code, sum) = sums.sorted(by: <).first(where: { $0.value != 0 }) else {
+            return books
+        }
+        throw CommandFailure(
+            .failed, "the opening balances in \(code) add up to \(sum), and not to 0",
+            remedy: "run sunny reconcile, and report this with sunny debug bundle")
+    }
+
     private func read(
         _ reader: consuming BooksReader, _ opening: ([AccountBalance]) throws -> Void,
         _ lines: ([PostingLine]) throws -> Void
@@ -39,7 +52,7 @@ package struct BooksSource {
                     try reader.take(found.answer())
                 case .opening(let balances): try opening(balances)
                 case .lines(let found): try lines(found)
-                case .done(let books): return books
+                case .done(let books): return try Self.checked(books)
                 }
             }
         } catch let failure as BooksFailure {
