@@ -31,7 +31,7 @@ final class ProviderBookChecks {
         for _ in 1..<Self.readingCount where !found.isEmpty {
             found = try differences(from: GatewaySnapshot.read(run.gateway, withMoney: true).money)
         }
-        guard let ended, !run.operations.mayHaveLost(answeredAt: ended.at) else { return found }
+        guard let ended, !run.operations.mayHaveLost(archivedAt: ended.at) else { return found }
         run.count("ended_days_compared")
         guard case let again = try read(ended.period), again != ended.books else { return found }
         let rows = again?.balances.filter { !ended.books.balances.contains($0) } ?? []

@@ -48,6 +48,11 @@ final class Operations {
     /// Whether a restore, also one under way, may have lost an answer of this time of the world.
     func mayHaveLost(answeredAt time: Duration) -> Bool { restorer.mayHaveLost(answeredAt: time) }
 
+    /// The same for an answer that has waited for the archive.
+    func mayHaveLost(archivedAt time: Duration) -> Bool {
+        restorer.hasDroppedArchived && mayHaveLost(answeredAt: time)
+    }
+
     /// Runs once the workloads are open, so that a restore finds their set-up in a backup.
     func prepare() throws {
         guard run.gateway.archive != nil else { return }

@@ -38,6 +38,8 @@ final class Restorer {
     private var random: SeededRandom
     private(set) var count = 0
     private(set) var cases: [String] = []
+    /// Whether a restore has left out entries that the archive once had.
+    private(set) var hasDroppedArchived = false
     private var copyCount = 0
     /// The archive has all answers before this time.
     private var archivedUntil = Duration.zero
@@ -105,6 +107,7 @@ final class Restorer {
         }
         let since = min(archivedUntil, order.lostSince ?? archivedUntil)
         (lostSince, run.archive.isDown) = (since, true)
+        if order.lostSince != nil || order.point != .latest { hasDroppedArchived = true }
         try order.whileArchiveIsDown()
         run.willRestore()
         let original = gateway.nodes
