@@ -538,7 +538,7 @@ groups:
           summary: "The books and a partner disagree. Run sunny settlement breaks."
           description: >-
             A break is open, or a settlement file is missing or refused. Run `sunny settlement
-            breaks`.
+            breaks`. If it lists none, `sunny reconcile` has found a difference.
           runbook: docs/reference/alerts.md#sunnybreaks
       - alert: SunnyWindowOfDoubt
         expr: sunny_restore_doubts > 0
