@@ -19,6 +19,10 @@ struct Closing {
         if await hasDuePayment() { return .hasOpenPayments }
         if await hasOpen(.payout) { return .hasOpenPayouts }
         let funds = await replica.balance(of: live).funds
+        for one in funds {
+            let books = await replica.fetch(.books(live, one.currency, in: replica.group))
+            if LedgerBalances(books)[.merchantReserve] != 0 { return .hasBalance }
+        }
         return funds.contains { $0.pending != 0 || $0.available != 0 } ? .hasBalance : nil
     }
 
