@@ -40,7 +40,10 @@ enum MovingRates {
         let factors = [1] + levels.map { perCent * Double($0) / 10 }
         let due = fees.flatMap { fee in factors.map { Double(fee) * $0 } }
         return BalanceTransaction.Source.payment(payment).transactions.first { one in
-            !due.contains { abs($0 - Double(abs(one.entry.fee))) < 0.501 }
+            // Another workload's small capture pays no more than it brings.
+            let most =
+                one.entry.cause.dispute == nil ? Double(abs(one.entry.merchantGross)) : .infinity
+            return !due.contains { abs(min($0, most) - Double(abs(one.entry.fee))) < 0.501 }
         }.map { "P6 \($0.id) has a fee of \($0.entry.fee), at none of the rates" }
     }
 
@@ -66,8 +69,11 @@ enum MovingRates {
             }
             let fixed = one.entry.fee - one.conversionFee
             let fees = MoneyChecks.fees
-            guard fixed == 0 || [fees.fixedMinorUnits, fees.disputeMinorUnits].contains(abs(fixed))
-            else { return "P6 \(one.id) has a fixed fee of \(fixed) cents" }
+            let charge = min(fees.fixedMinorUnits, abs(one.entry.merchantGross))
+            guard
+                [0, one.entry.cause.dispute == nil ? charge : fees.disputeMinorUnits].contains(
+                    abs(fixed))
+            else { return "P6 \(one.id) has a fixed fee of \(fixed) of its \(cents) cents" }
             let fee = one.words.type == "charge" ? cents / 100 : 0
             guard abs(Double(one.conversionFee) - fee) < 0.501 else {
                 return "P6 \(one.id) has a conversion fee of \(one.conversionFee), not \(fee)"
