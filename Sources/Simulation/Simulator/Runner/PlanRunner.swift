@@ -133,6 +133,9 @@ struct PlanRunner {
         found += try run.operations.notices.violations()
         found += try run.providerBooks.violations(in: books)
         for workload in run.workloads { found += try workload.violations(in: books) }
+        if gateway.doubtfulRequestCount > 0 {
+            try run.desk.wait("the requests in doubt") { gateway.doubtfulRequestCount == 0 }
+        }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         world.note("phase: end")
     }

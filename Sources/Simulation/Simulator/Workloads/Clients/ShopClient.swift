@@ -70,10 +70,31 @@ final class ShopClient {
             (name: "accept", value: "application/json"),
         ]
         let isQuery = method == "GET"
-        send(
-            ClientMessage(
-                method: method, path: path, query: isQuery ? parameters : "", headers: headers,
-                body: isQuery ? "" : parameters, origin: origin), watch(path, key), answered)
+        let message = ClientMessage(
+            method: method, path: path, query: isQuery ? parameters : "", headers: headers,
+            body: isQuery ? "" : parameters, origin: origin)
+        let (tried, copyCount) = (watch(path, key), gateway.copyCount)
+        let end = gateway.calmTime + .seconds(60)
+        // Such a request has no answer while a restore leaves its attempt in doubt. Only the days
+        // that its script lets pass bring the records.
+        let needsOutcome = path.hasSuffix("/pay") || parameters.contains("error_if_incomplete")
+        var isInDoubt = false
+        send(message) { [self] status in
+            tried(status)
+            guard status == nil, needsOutcome, !isInDoubt, copyCount < gateway.copyCount,
+                gateway.calmTime > end
+            else { return }
+            isInDoubt = true
+            openCount -= 1
+            gateway.doubtfulRequestCount += 1
+        } _: { [self] answer in
+            if isInDoubt {
+                gateway.doubtfulRequestCount -= 1
+            } else {
+                answered(answer)
+                openCount -= 1
+            }
+        }
     }
 
     private func asksForRetry(_ response: APIResponse) -> Bool {
@@ -102,7 +123,6 @@ final class ShopClient {
             // A page comes as one text.
             answered(
                 JSONText(response.body) ?? .string(String(decoding: response.body, as: UTF8.self)))
-            openCount -= 1
         }
     }
 }

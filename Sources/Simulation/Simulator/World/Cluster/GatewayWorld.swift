@@ -86,6 +86,9 @@ final class GatewayWorld {
     var troubledTime = Duration.zero
     /// The clock for the timeouts of scripts, which stands still meanwhile.
     var calmTime: Duration { world.elapsed - troubledTime }
+    private(set) var copyCount = 0
+    /// The requests that their scripts have left to wait for a restore's records.
+    var doubtfulRequestCount = 0
 
     /// The number of shards at the founding.
     let shardCount: Int
@@ -288,6 +291,7 @@ final class GatewayWorld {
 
     /// Starts a restored cluster on new machines, which clients ask from now on.
     func startCopy(named name: String, restoredTo point: RestorePoint) throws {
+        copyCount += 1
         let cluster = ClusterID(world.random.next() | 1)
         let pairs = try nodes.map { (old: $0, new: try $0.makeCopy(named: name, of: cluster)) }
         for from in pairs {
