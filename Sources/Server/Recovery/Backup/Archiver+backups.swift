@@ -177,7 +177,15 @@ extension Archiver {
             return base
         } catch {
             try await run(isLong: true) { _ in try spool.clear() }
-            throw error
+            guard (error as? ArchiveError)?.isDamage == true, !replica.host.isAlone else {
+                throw error
+            }
+            // The read of the damaged row starts its repair, and another leader makes the backup.
+            for kind in AggregateKind.all {
+                var portions = replica.portions(kind) { $0.count }
+                while replica.host.servingTerm != nil, await portions.next() != nil {}
+            }
+            throw ArchiveError.leaderChanged
         }
     }
 
@@ -237,11 +245,18 @@ private struct Spool {
     func fill(_ empty: BaseCopy) throws -> BaseCopy {
         var base = empty
         var failure: (any Error)?
+        var sealing = RowSealing(group, parts.objects.sealer, life: 0)
         _ = try parts.state.export(group, countMax: 8192, byteCountMax: ShardArchive.partByteCount)
         { applied, rows in
             base.index = applied.index
             guard !rows.isEmpty else { return true }
             do {
+                // Each replica of a restored cluster would have the damage, beyond repair.
+                for row in rows where sealing.open(row) == nil {
+                    throw ArchiveError(
+                        "a stored row of shard \(group.rawValue) is damaged, and no other node has "
+                            + "the shard: restore the last backup with --latest", isDamage: true)
+                }
                 let byteCount = Int(clamping: base.byteCount)
                 guard parts.files.missingByteCount(at: parts.spool, for: 0, of: byteCount) == 0
                 else {
