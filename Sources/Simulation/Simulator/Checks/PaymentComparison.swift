@@ -43,6 +43,8 @@ struct PaymentComparison {
         case undecided = "dispute_undecided"
         /// Only a row of Adyen's report tells of a second case, and may as well be of the first.
         case untoldCase = "second_case_never_told"
+        /// A copy has given a payment's last numbers away before it heard of the lost refunds.
+        case numberlessRefund = "refund_beyond_the_bound"
     }
 
     let payment: Payment
@@ -152,6 +154,11 @@ struct PaymentComparison {
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
             (.undecided, isUndecided), (.untoldCase, hasUntoldCase),
+            (
+                .numberlessRefund,
+                precedesOpening && payment.refunds.count == PartID.countMax
+                    && refunds.count > PartID.countMax
+            ),
         ]
         return all.filter(\.1).map(\.0)
     }
@@ -211,7 +218,9 @@ struct PaymentComparison {
         // Stripe's list shows a copy the payments that no batch has.
         let isUnlisted = precedesOpening && theirs.contains { $0.kind == .adyen }
         if losesNotices || isUnlisted, causes.contains(.elsewhere) { return true }
-        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed, .untoldCase]
+        let rivals: [Cause] = [
+            .rivalRefund, .disputedRefund, .unconfirmed, .untoldCase, .numberlessRefund,
+        ]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
