@@ -3,6 +3,7 @@ import Cluster
 import Connectors
 import Environment
 import Gateway
+import ISO20022
 import Primitives
 
 // Reads the foreign files of one source for the shards whose links this node owns.
@@ -321,7 +322,26 @@ actor InboxReader: LoopActor {
         guard var found = await locator.places(of: named.compactMap { $0 })?[...] else {
             return nil
         }
-        return named.map { $0 == nil ? 0 : found.removeFirst() }
+        var places = named.map { $0 == nil ? 0 : found.removeFirst() }
+        guard view.shards[0].host.clusterVersion.supports(.adoptionFacts) else { return places }
+        // No shard knows a debit that a restore has lost, and a split may have moved its merchant
+        // away from its sender. The record of its order tells every reader the same slot.
+        for (index, line) in lines.enumerated() {
+            guard case .debit(let debit) = line.content, case let told = debit.reference,
+                places[index] == Int(told.shard),
+                view.map.family(of: GroupID(told.shard)).count > 1,
+                let first = ProcessorReference(told.attempt + told.attempt.suffix(9) + told.salt)
+            else { continue }
+            let path = "\(source.folder.sent)/\(DebitReference(first, isRefund: false))"
+            let record = await exchange.run { files -> [UInt8] in
+                try files.revision(of: path) == nil
+                    ? [] : files.read(path, at: 0, count: ProcessorReference.characterCountMax)
+            }
+            guard case .success(let bytes) = record else { return nil }
+            let whole = (try? TextDecoder.text(bytes)).flatMap(ProcessorReference.init)
+            if whole == first, let slot = whole?.slot { places[index] = view.place(of: slot) }
+        }
+        return places
     }
 
     /// The rows of fees whose reference is that of a payment that may have two equal ones. Nil when
