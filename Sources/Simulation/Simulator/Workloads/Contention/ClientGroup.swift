@@ -74,7 +74,8 @@ final class ClientGroup {
     /// - Parameter expiryMax: bounds the release of expired holds, where nothing may delay it.
     func violations(in books: Books, expiryMax: Duration? = nil) -> [String] {
         let kept = clients.filter {
-            !$0.wasCutShort && !$0.answerTimes.contains(where: run.operations.mayHaveLost)
+            !$0.wasCutShort
+                && !$0.answerTimes.contains(where: run.operations.mayHaveLost(answeredAt:))
         }
         let checks = GatewayChecks(
             payments: books.payments.filter(owns), booksTotals: [], inFlightKeyCount: 0,

@@ -26,7 +26,8 @@ final class CustomerWorkload: Workload {
             try run.world.run(for: .milliseconds(200))
         }
         let clients = customers.clients.filter {
-            !$0.wasCutShort && !$0.answerTimes.contains(where: run.operations.mayHaveLost)
+            !$0.wasCutShort
+                && !$0.answerTimes.contains(where: run.operations.mayHaveLost(answeredAt:))
         }
         return GatewayChecks(books.snapshot, clients: clients).clientViolations
             + (customers.isDone ? [] : ["P7 a look at a payment at rest had no answer"])

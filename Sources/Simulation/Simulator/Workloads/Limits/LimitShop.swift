@@ -26,7 +26,9 @@ final class LimitShop {
         client.refusals += [404, 409]
     }
 
-    var mayHaveLostAnswers: Bool { answerTimes.contains(where: run.operations.mayHaveLost) }
+    var mayHaveLostAnswers: Bool {
+        answerTimes.contains(where: run.operations.mayHaveLost(answeredAt:))
+    }
 
     /// Nil if it was cut short.
     func play(_ kind: LimitCase) throws -> Check? {
