@@ -127,6 +127,18 @@ package struct RestoredState {
                 life: random.next()), foundingCount: topology.slots.foundingCount)
         let (origin, lastIndex) = try source.fill(shard) { progress(group, $0) }
         try shard.replay.release()
+        // Every replica would have the same damage, so the shard would stop at that row for good.
+        var (sealing, isSound) = (RowSealing(group, node.keys, life: 0), true)
+        _ = try store.export(group, countMax: 8192, byteCountMax: ShardArchive.partByteCount) {
+            _, rows in
+            for row in rows where sealing.open(row) == nil { isSound = false }
+            return isSound
+        }
+        guard isSound else {
+            throw ArchiveError(
+                "a row of shard \(group.rawValue) is damaged: restore with --backup from a backup "
+                    + "that sunny backup verify accepts. The adoption replays the later payments")
+        }
         parts[group] = Part(shard: shard, origin: origin, lastIndex: lastIndex)
     }
 
