@@ -2,6 +2,8 @@
 
 import shutil
 import signal
+import sqlite3
+from contextlib import closing
 from datetime import UTC, datetime
 
 import pytest
@@ -11,6 +13,7 @@ import yaml
 from support.hooks import hook_server
 from support.load import Load, expectation
 from support.site import THREE, Site, SiteCluster, must, refused
+from support.state_file import replace_payload, stored_rows
 from support.vault import begin_rotation
 from support.waiting import eventually
 
@@ -316,3 +319,18 @@ def test_latest_never_guesses_the_first_state_of_a_recovered_cluster(site: Site)
     assert copy.processes["eu-1"].wait(30) == 0
     files = SiteCluster(site, like=original).files
     assert "a copy has taken over" in refused(1, "backup", "restore", "--latest", *files)
+
+
+@pytest.mark.long
+def test_a_damaged_row_gets_into_no_copy_and_no_backup(site: Site) -> None:
+    original = SiteCluster(site).start()
+    stem = original.v1.customers.create({}).id.removeprefix("cus_")
+    original.processes["eu-1"].terminate()
+    assert original.processes["eu-1"].wait(30) == 0
+    data = original.shop / "eu-1/data"
+    with closing(sqlite3.connect(data / "state.sqlite")) as state, state:
+        [row] = [it for it in stored_rows(state) if it.id == stem]
+        replace_payload(state, row, bytes(64))
+    files = SiteCluster(site, like=original).files
+    assert "is damaged" in refused(1, "cluster", "recover", "--from", data, "--accept-loss", *files)
+    assert "is damaged" in refused(1, "backup", "create", "--full", *original.start().asked)
