@@ -1,3 +1,4 @@
+import Cluster
 import Node
 import Payments
 import Primitives
@@ -77,9 +78,12 @@ package struct TimersInput: AdminInput {
         -> ChangeAnswer
     {
         let (id, list) = (try MerchantID(parameter: merchant), await call.node.aside.list)
+        var doubt: String?
         if !list.contains(.timers(of: id)) {
-            guard try await AccountChange(of: merchant, call).before != nil else {
-                throw .noSuchMerchant
+            if try await AccountChange(of: merchant, call).before == nil {
+                // The adoption brings the merchants from after the restored moment.
+                guard await call.node.cluster.isClosed else { throw .noSuchMerchant }
+                doubt = "the closed cluster has no such merchant so far: check the id"
             }
             guard action == .resume || list.pauseCount < Self.pauseCountMax else {
                 throw AdminError(
@@ -89,7 +93,7 @@ package struct TimersInput: AdminInput {
         let late = await call.node.aside.setPause(action == .pause, of: id)
         return ChangeAnswer(
             "the timers of \(id) \(action == .pause ? "are paused" : "run")",
-            warning: warning(late: late))
+            warning: warning(late: late) ?? doubt)
     }
 }
 
