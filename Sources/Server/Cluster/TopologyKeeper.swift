@@ -408,7 +408,8 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
     func raiseVersion() async {
         let newest = node.supportedVersions.newest
         guard raisesVersion, !node.topology.holdsVersion else { return }
-        var version = node.version
+        // A restored node's rows may prove a version that its new topology has not reached.
+        var version = node.confirmedTopology.version
         while host.servingTerm != nil, version < newest {
             let reply = await change { [node] topology in
                 guard topology.isFounded, !topology.holdsVersion, topology.version < newest,
