@@ -16,6 +16,7 @@ import pytest
 import stripe
 from support.deadlines import skip_time
 from support.journal import AcquirerJournal
+from support.lake_engines import DUCKDB
 from support.money import Merchant, advance, operate
 from support.processors import ProcessorDemo, running_demo
 from support.site import must, refused
@@ -196,7 +197,8 @@ def test_a_month_stands_alone_or_follows_others_and_never_changes(quarter: Quart
     assert complaints(quarter, quarter.journals[days[2]], days[1:]) == ""
 
 
-def test_the_reports_add_up_the_journal(quarter: Quarter) -> None:
+def test_the_reports_add_up_the_journal(quarter: Quarter, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("SUNNY_DUCKDB", str(DUCKDB))
     postings = list(csv.DictReader(io.StringIO(quarter.journal("all.csv", *quarter.period))))
     assert {it["merchant_name"] for it in postings} == {"", "Shop", "'" + NAME}
     sums: Balances = Counter()
