@@ -70,7 +70,8 @@ def test_merchants_are_ranked_and_a_hold_ends_the_alert(shops: Shops, own_demo: 
         return [own_demo.metric(f"sunny_merchants_{sign}", mode="test") for sign in signs]
 
     operate(own_demo, "controls", "set", "hold", "--merchant", disputed["id"], "--reason", "Fraud")
-    eventually(lambda: counts() == [1, 0])
+    # A node keeps a count the longer, the slower its machine is: for five minutes at most.
+    eventually(lambda: counts() == [1, 0], within=320)
 
 
 def test_a_form_has_only_its_own_routes_and_fields(console: OperatorConsole) -> None:

@@ -605,6 +605,7 @@ def test_a_drain_does_what_its_plan_says(page: Page, session: Session, cluster: 
 
 @pytest.mark.long
 def test_a_run_is_followed_to_its_report(page: Page, tmp_path: Path) -> None:
+    page.get_by_role("button", name="Chaos").click()
     go(page, "Reports")
     expect(page.get_by_text("No reports yet")).to_be_visible()
     inspect(page, "operator-reports-empty")
