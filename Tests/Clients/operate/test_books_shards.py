@@ -19,7 +19,7 @@ def test_an_ended_period_outlasts_a_split_and_a_restore(site: Site) -> None:
     # The copy splits first, and so has this sale in another shard than the original.
     intents.create({**sale, "amount": 200})
     must("cluster", "split", *split, *original.asked)
-    last = intents.create({**sale, "amount": 30})
+    last = intents.create({**sale, "amount": 70})
     must("clock", "advance", "1d", *original.asked)
     period = ["--from", "2020-01-01", "--through", datetime.fromtimestamp(last.created, UTC).date()]
     file = site.folder / "journal.csv"
@@ -27,7 +27,7 @@ def test_an_ended_period_outlasts_a_split_and_a_restore(site: Site) -> None:
 
     books = must("books", "balance", *period, *original.asked)
     [owed] = [it for it in books["rows"] if it["account"].endswith("Receivable")]
-    assert books["has_ended"] and owed["debits"] == 1230
+    assert books["has_ended"] and owed["debits"] == 1270
     must(*journal, *original.asked)
     written = file.read_bytes()
     original.kill(*original.names)
