@@ -44,7 +44,7 @@ def test_controls_reach_the_releases_money(tmp_path: Path, monkeypatch: pytest.M
         # An older leader would ignore it.
         early = run(*control("set", "hold", held), "--dir", demo.folder)
         assert early.returncode != 0
-        assert "version" in early.stderr
+        assert "runs an older release" in early.stderr
         for node in others:
             demo.restart(node)
         eventually(lambda: demo.metric("sunny_cluster_version") == 26, within=60)
