@@ -395,10 +395,6 @@ def test_money_that_the_processor_pays_the_merchant_is_never_paid_again(
     [beyond] = operate(demo, "controls", "set", *hold)["out_of_reach"]
     operate(demo, "controls", "lift", *hold)
     assert (beyond["link"], beyond["amounts"]) == (own.id, [{"amount": 8000, "currency": "chf"}])
-    hold = ("hold", "--merchant", v1.accounts.retrieve_current().id, "--reason", "a review")
-    [beyond] = operate(demo, "controls", "set", *hold)["out_of_reach"]
-    operate(demo, "controls", "lift", *hold)
-    assert (beyond["link"], beyond["amounts"]) == (own.id, [{"amount": 8000, "currency": "chf"}])
 
 
 @pytest.fixture

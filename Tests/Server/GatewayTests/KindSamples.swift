@@ -92,7 +92,6 @@ enum KindSamples {
             .listItem(item), .setupIntent(SetupIntent(setup)), .checkout(.session(session)),
             .credentials(CredentialBook(created: now)), .firewall(FirewallBook()),
             .assessments(AssessmentBook()), .flags(FlagBook()), .controlDefaults(ControlDefaults()),
-            .controlDefaults(ControlDefaults()),
             .methodConfiguration(MethodConfiguration(owner: owner)),
             .offlineSettings(OfflineSettings(owner: owner)),
             .storedCard(StoredCardSamples.entry), .cardRelease(StoredCardSamples.release),
