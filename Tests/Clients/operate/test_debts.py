@@ -60,6 +60,20 @@ def test_a_debt_holds_back_other_currencies_until_it_ends(own_demo: Demo) -> Non
     assert "insolvent" in str(operate(own_demo, "audit"))
 
 
+def test_an_open_dispute_of_a_converted_payment_is_not_written_off(own_demo: Demo) -> None:
+    shop = Merchant(own_demo)
+    operate(
+        own_demo, "merchants", "update", "--merchant", shop.id, "--settlement-currencies", "eur"
+    )
+    shop.disputed(100_000)
+    debt = -sum(shop.balance("eur"))
+    booking = ["--merchant", shop.id, "--amount", debt, "--currency", "eur", "--note", "gone"]
+    assert "disputes are decided" in refused(
+        75, "debts", "write-off", *booking, "--dir", own_demo.folder
+    )
+    operate(own_demo, "debts", "repaid", *booking)
+
+
 def test_closing_by_force_holds_the_rest_until_it_is_released(own_demo: Demo) -> None:
     shop = Merchant(own_demo)
     shop.pay(900_030)

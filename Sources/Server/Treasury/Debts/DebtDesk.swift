@@ -70,7 +70,35 @@ struct DebtDesk {
     func book(_ booking: DebtBooking, isTrial: Bool) async -> BreakAnswer? {
         let (owner, currency) = (booking.owner, booking.amount.currency)
         guard shard.holds(owner.merchant.stem.slot) else { return .noSuchBreak }
-        let books = LedgerBalances(await replica.fetch(.books(owner, currency, in: replica.group)))
+        /// The money of converted payments' open disputes, which their links' books hold.
+        func convertedHolds() async -> LedgerEntry {
+            var (held, cursor) = (Int64(0), ListCursor?.none)
+            repeat {
+                let query = AggregateQuery(
+                    group: replica.group, kind: .disputePlace, owner: owner.listText,
+                    cursor: cursor.take(), limit: AggregateQuery.limitMax)
+                for case .place(let place) in await replica.list(query) {
+                    let id = PartID(payment: place.payment, number: place.number).text(prefix: "")
+                    cursor = .after(ListPosition(created: place.created.milliseconds, id: id))
+                    guard let payment = await replica.payment(place.payment),
+                        payment.conversion?.currency == currency, !payment.isPaidToMerchant,
+                        payment.disputes.contains(where: {
+                            $0.number == place.number && $0.status.isOpen
+                        })
+                    else { continue }
+                    for entry in payment.settlementLedger where entry.cause.dispute == place.number
+                    {
+                        held -= entry.merchantGross
+                    }
+                }
+            } while cursor != nil
+            var postings = LedgerPostings()
+            postings.append(.conversion, debit: held)
+            postings.append(.disputeHold, debit: -held)
+            return LedgerEntry(.batchLine, .direct, at: shard.clock.nextStamp(), postings)
+        }
+        var books = LedgerBalances(await replica.fetch(.books(owner, currency, in: replica.group)))
+        if !booking.isRepaid { books.post(await convertedHolds()) { $0 == .disputeHold } }
         let verb = booking.isRepaid ? "repaid" : "written off"
         let stem = owner.stem(of: "debt:\(verb):\(currency.code):\(booking.note)")
         if let known: Adjustment = await replica.stored(stem) {

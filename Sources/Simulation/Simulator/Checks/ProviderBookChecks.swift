@@ -27,9 +27,12 @@ final class ProviderBookChecks {
 
     func violations(in books: Books) throws -> [String] {
         guard run.gateway.topology.version.supports(.postings) else { return [] }
-        var found = try differences(from: books.snapshot.money)
+        let converted = books.payments.filter { $0.conversion != nil && !$0.disputes.isEmpty }
+        let pooled = Set(converted.map(\.terms.amount.currency.code))
+        var found = try differences(from: books.snapshot.money, pooled)
         for _ in 1..<Self.readingCount where !found.isEmpty {
-            found = try differences(from: GatewaySnapshot.read(run.gateway, withMoney: true).money)
+            found = try differences(
+                from: GatewaySnapshot.read(run.gateway, withMoney: true).money, pooled)
         }
         guard let ended, !run.operations.mayHaveLost(archivedAt: ended.at) else { return found }
         run.count("ended_days_compared")
@@ -38,7 +41,9 @@ final class ProviderBookChecks {
         return found + ["P6 the books of ended days have changed: \(rows.prefix(3))"]
     }
 
-    private func differences(from money: [ShardMoney]) throws -> [String] {
+    /// - Parameter pooled: currencies with disputes of converted payments. The ledger's sums have
+    ///   their holds by link and the trial balance by merchant, so only the totals can be compared.
+    private func differences(from money: [ShardMoney], _ pooled: Set<String>) throws -> [String] {
         var rest = money.map(\.sums).reduce([:]) { $0.merging($1, uniquingKeysWith: +) }
         var debts: [String] = []
         for isLive in run.scenario.cluster.links.contains(where: \.isLive)
@@ -52,6 +57,13 @@ final class ProviderBookChecks {
             }
             debts += try run.desk.ask { try await Debts($0).all(isLive: isLive) }
                 .map { "\($0.name) \($0.amount.minorUnits)" }
+        }
+        for code in pooled.sorted() {
+            let holds = rest.filter {
+                $0.key.hasPrefix(LedgerAccount.disputeHold.name) && $0.key.hasSuffix(code)
+            }
+            rest = rest.filter { holds[$0.key] == nil }
+            rest[ShardMoney.name(of: .disputeHold, "all", code)] = holds.values.reduce(0, +)
         }
         let owed = money.flatMap(\.balances).filter { $0.sums.merchantBalance < 0 }.map {
             "\($0.owner.merchant):\($0.currency.code) \(-$1.merchantBalance)"
