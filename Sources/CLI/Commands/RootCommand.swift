@@ -44,7 +44,7 @@ extension RootCommand {
                 "Money",
                 [
                     LinksCommand.self, BatchCommand.routing, BatchCommand.ranges,
-                    SettlementCommand.self, PayoutsCommand.self, ControlsCommand.self,
+                    SettlementCommand.self, PayoutsCommand.self, MerchantControlsCommand.self,
                     DebtsCommand.self,
                     BatchCommand.reconcile,
                     BatchCommand.books, BatchCommand.rates, BatchCommand.lake, BatchCommand.totals,

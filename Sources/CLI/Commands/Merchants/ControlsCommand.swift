@@ -4,7 +4,7 @@ import CommandKit
 import ConfigText
 import Records
 
-struct ControlsCommand: ParsableCommand {
+struct MerchantControlsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "controls",
         abstract: "Hold a merchant's payouts, pause its payments, or keep a reserve.",
