@@ -146,6 +146,8 @@ actor FormCheck: LoopActor {
             if one == .listing {
                 let period = BookPeriod(start: hoursAgo(1))
                 let listing = try await calls.listing(of: period, send: account.answerForBooks)
+                _ = try await calls.unpaidBalances(
+                    since: period.start, send: account.answerForBooks)
                 return listing?.lines.contains { $0.reference?.isOfCheck == true } == true
                     ? (.passed, "the balance's transactions have the check's payments")
                     : (.skipped, "the balance has no transaction of a check yet")
