@@ -93,7 +93,7 @@ def test_a_restore_carries_an_archived_hold_and_a_pause_replaces_a_lost_one(site
     lost = original.sections["merchants"][0]["id"]
     original.pay(7000, "bypassPending")
     eventually(lambda: original.v1.balance.retrieve().available[0].amount >= 1000)
-    original.v1.payouts.create({"amount": 1000, "currency": "usd"})
+    payout = original.v1.payouts.create({"amount": 1000, "currency": "usd"}).id
     archived = must("merchants", "create", "--name", "Other", *original.asked)["merchant"]["id"]
     backup = original.back_up()
 
@@ -112,8 +112,9 @@ def test_a_restore_carries_an_archived_hold_and_a_pause_replaces_a_lost_one(site
 
     must("clock", "advance", "2d", *copy.asked)
     eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    must("settlement", "resend", f"{payout}:restored", "--note", "still wanted", *copy.asked)
     must("clock", "advance", "1d", *copy.asked)
     assert [it.status for it in copy.v1.payouts.list()] == ["pending"]
     must("work", "resume", "--merchant", lost, *copy.asked)
     must("clock", "advance", "1d", *copy.asked)
-    eventually(lambda: copy.v1.payouts.list().data[-1].status != "pending")
+    eventually(lambda: copy.v1.payouts.retrieve(payout).status != "pending")

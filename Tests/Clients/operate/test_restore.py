@@ -332,5 +332,6 @@ def test_a_damaged_row_gets_into_no_copy_and_no_backup(site: Site) -> None:
         [row] = [it for it in stored_rows(state) if it.id == stem]
         replace_payload(state, row, bytes(64))
     files = SiteCluster(site, like=original).files
-    assert "is damaged" in refused(1, "cluster", "recover", "--from", data, "--accept-loss", *files)
-    assert "is damaged" in refused(1, "backup", "create", "--full", *original.start().asked)
+    said = refused(78, "cluster", "recover", "--from", data, "--accept-loss", *files)
+    assert "is damaged" in said
+    assert "is damaged" in refused(75, "backup", "create", "--full", *original.start().asked)
