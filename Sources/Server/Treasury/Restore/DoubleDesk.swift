@@ -200,7 +200,23 @@ struct DoubleDesk {
     /// Renewals have the amount and the card of earlier ones. One cannot repeat a lost charge if
     /// its period began after the opening, or if that charge has paid another renewal.
     private func isOtherRenewal(_ twin: Payment, than lost: Payment) async -> Bool {
-        guard let own = await renewal(of: twin) else { return false }
+        guard let own = await renewal(of: twin) else {
+            // A second restore may have lost the twin's invoice too. Should none take the twin, a
+            // merchant with subscriptions gets its break `:unclaimed`.
+            guard twin.isAdopted, twin.terms.details.invoice == nil,
+                [twin, lost].allSatisfy({ $0.attempts.last?.arrangement != nil })
+            else { return false }
+            // A renewal's ids begin with slot, period, and two characters of its subscription.
+            let (first, second) = (lost.id.stem.text.prefix(9), twin.id.stem.text.prefix(9))
+            guard first != second else { return false }
+            if await renewal(of: lost)?.payment == lost.id { return true }
+            guard first.suffix(2) == second.suffix(2) else { return false }
+            let owner = MerchantMode(merchant: twin.merchant, isLive: twin.isLive)
+            let query = AggregateQuery(
+                group: shard.group, kind: AggregateKind(.subscription), owner: owner.listText,
+                limit: 1)
+            return await !replica.list(query).isEmpty
+        }
         if let other = await renewal(of: lost), other.id != own.id, other.payment == lost.id {
             return true
         }
