@@ -69,16 +69,19 @@ def test_a_pause_stops_new_payments_and_nothing_else(cluster: Demo) -> None:
     assert intents.create(*sale).status == intents.confirm(later.id).status == "succeeded"
 
 
-def test_a_pause_admits_only_the_earlier_sales_of_a_device(cluster: Demo) -> None:
+def test_a_pause_keeps_the_later_sales_of_a_device_beyond_their_age(cluster: Demo) -> None:
     shop = Merchant(cluster)
     old = Device(cluster.base, shop.key).allow()
     control(shop, "set", "pause")
     new = Device(cluster.base, shop.key)
-    earlier, later = old.sale(700, hours=-1), old.sale(800, hours=1)
-    assert old.codes(earlier, later) == ["accepted", "no_link"]
-    assert new.codes(new.sale(900, hours=-1)) == ["no_link"]
+    kept = old.results(old.sale(800, hours=1)) + new.results(new.sale(900, hours=-1))
+    assert old.payment(old.results(old.sale(700, hours=-1))[0])["status"] == "succeeded"
+    advance(cluster, 4)
+    assert [it.amount for it in shop.v1.charges.list().data] == [700]
+    control(shop, "set", "daily-volume", "--amount", "usd:1700")
     control(shop, "lift", "pause")
-    assert old.codes(later) == ["accepted"]
+    assert [old.payment(it)["status"] for it in kept] == ["succeeded"] * 2
+    assert refusal(shop.pay, 50) == EXCEEDED
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:

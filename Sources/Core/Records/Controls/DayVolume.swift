@@ -14,8 +14,11 @@ package struct DayVolume: Sendable {
 
     /// A payment's part of a day. A failure and a released hold give their amounts back.
     package static func share(of payment: Payment, on day: CivilDay) -> Money {
-        // These were admitted, and their attempts are still to come.
-        if payment.isDeferred || payment.status.name == .requiresAction {
+        // These were admitted, and their attempts are still to come. A device's sale is
+        // admitted only when it is sent.
+        if payment.isDeferred && payment.offline?.device == nil
+            || payment.status.name == .requiresAction
+        {
             return payment.terms.amount
         }
         var sum: Int64 = 0

@@ -67,6 +67,13 @@ struct DeferralSteps {
 
     /// The command for a payment whose time is over. A deferral in doubt does not fail by a guess.
     func expiry(of id: PaymentID) async -> PaymentCommand {
+        // Nor does a device's sale that an operator's control may be keeping back.
+        if let sale = await shard.replica.payment(id), sale.isDeferred, sale.offline?.device != nil,
+            let controls = await shard.replica.account(sale.merchant)?.controls,
+            controls.pausesPayments || controls.dailyVolume != nil
+        {
+            return .deferral(.extend)
+        }
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }

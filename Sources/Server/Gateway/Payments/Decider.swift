@@ -298,12 +298,14 @@ package actor Decider: LoopActor {
     ) async -> Result<[PaymentEvent], Refusal> {
         // A device's sale from before the controls has begun: its goods are gone.
         var isControlled = terms.isControlled
-        if isControlled, case .deferral(.begin(_, let presence, _, _)) = command,
-            let sale = presence.offline, let id = sale.device.flatMap({ DeviceID($0) }),
+        if isControlled, case .deferral(.send) = command, let deferral = payment.deferral,
+            let sale = payment.offline, let id = sale.device.flatMap({ DeviceID($0) }),
             let device: Device = await replica.stored(id.stem),
             let controls = await replica.account(payment.merchant)?.controls
         {
-            let made = sale.storedAt.advanced(byMilliseconds: payment.isLive ? 0 : -clock.testLead)
+            // The test clock's lead at the upload.
+            let lead = payment.created.milliseconds - deferral.stamp.milliseconds
+            let made = sale.storedAt.advanced(byMilliseconds: payment.isLive ? 0 : -lead)
             isControlled = [controls[.pause], controls[.dailyVolume]].contains { control in
                 control.map { $0.since <= max(made, device.created) } == true
             }
@@ -377,6 +379,11 @@ extension PaymentCommand {
     /// begun, and for a command that the payment's state refuses.
     fileprivate func newAmount(of payment: Payment) -> Money? {
         switch self {
+        // A device's sale is made. So it is taken, and waits for the controls in the queue.
+        case .deferral(.begin(_, let presence, _, _)) where presence.offline?.device != nil:
+            return nil
+        case .deferral(.send):
+            return payment.isDeferred && payment.offline?.device != nil ? payment.terms.amount : nil
         case .confirm, .deferral(.begin):
             return payment.status.name.takesMethod ? payment.terms.amount : nil
         case .increment(let total):

@@ -124,8 +124,9 @@ actor VolumeKeeper: LoopActor {
     }
 
     private func readDay(of owner: MerchantMode, into count: Count) async {
-        for (id, amount) in deferrals.onLoop({ $0.amounts(of: owner) })
-        where count.changed?.contains(id) == false { count.volume[id] = amount }
+        for id in deferrals.onLoop({ $0.amounts(of: owner) }).keys.sorted() {
+            if let payment = await replica.payment(id) { follow(payment, in: count) }
+        }
         var position: ListPosition? = ListPosition(
             created: count.volume.day.start.milliseconds, id: "")
         while let start = position {
