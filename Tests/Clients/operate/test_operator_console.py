@@ -652,6 +652,7 @@ def test_earlier_reports_come_from_a_folder(
     for name in ("../outside.json", "link.json", "other.json", ""):
         assert session.send(f"report?name={name}").status == 404
 
+    page.get_by_role("button", name="Chaos").click()
     go(page, "Reports")
     expect(page.get_by_text("Left out: 2 files")).to_be_visible()
     inspect(page, "operator-reports")
