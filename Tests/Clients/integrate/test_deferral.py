@@ -260,6 +260,14 @@ def test_a_processor_that_refuses_connections_gets_the_payment_later(tmp_path: P
     with running_demo(ProcessorDemo(tmp_path / "demo", "stripe")) as demo:
         shop = Merchant(demo)
         opt_in(demo.base, shop.key)
+        theirs = demo.processor("stripe")
+        # An outage begins on connections that are still open.
+        for fault in ("disconnect after", "503"):
+            theirs.control(f"{fault} all")
+            sale = shop.pay(next_amount())
+            theirs.control("reset")
+            assert sale.status == "processing"
+            assert outcome(shop.v1, sale.id).status == "succeeded"
         demo.kill_acquirer()
         sale = shop.pay(next_amount())
         assert sale.status == "processing"

@@ -271,7 +271,10 @@ extension TransactionActor {
                 request,
                 WrittenRequest(connection: connection, silentFrom: silentFrom, owner: owner))
             input = PaymentInput(.unanswered(request, reason))
+            wasRefusedByLink = outgoing.operation.kind == .prepare
         case .answered(let answer, let connection):
+            wasRefusedByLink =
+                outgoing.operation.kind == .prepare && (WebAnswer(answer)?.status ?? 0) >= 500
             written.note(
                 request, WrittenRequest(connection: connection, silentFrom: loop.now, owner: owner))
             let read = outgoing.read(

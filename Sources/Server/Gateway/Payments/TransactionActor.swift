@@ -65,7 +65,7 @@ package actor TransactionActor: LoopActor {
     var wayToCardholder: Redirect?
 
     var interruption: Interruption?
-    /// Whether a link that is down has refused the latest request.
+    /// Whether a link that is down has refused the latest request, or failed its preparation.
     var wasRefusedByLink = false
     private var mayDefer = false
 
