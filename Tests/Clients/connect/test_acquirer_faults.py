@@ -233,19 +233,10 @@ def test_an_acquirer_that_is_away_costs_no_money_and_payments_go_on_when_it_is_b
     own_demo: Demo,
 ) -> None:
     own_demo.kill_acquirer()
+    eventually(lambda: own_demo.metric("sunny_link_up") == 0)
     parameters, key = sale(), str(uuid.uuid4())
-    with ThreadPoolExecutor(1) as threads:
-        # It waits for the reversal while the node has not noticed yet that the host is gone.
-        pending = threads.submit(own_demo.post, PAYMENTS, parameters, key)
-        own_demo.restart_acquirer()
-        answer = pending.result()
-    if answer.status == 503:
-        assert answer.headers["stripe-should-retry"] == "true"
-
-        def is_paid() -> bool:
-            return own_demo.post(PAYMENTS, parameters, key).status == 200
-
-        eventually(is_paid)
-        assert own_demo.journal.movement(parameters["amount"])["state"] == "captured"
-    else:
-        assert_undone(own_demo, answer, parameters, key)
+    answer = own_demo.post(PAYMENTS, parameters, key)
+    own_demo.restart_acquirer()
+    assert (answer.status, answer.headers["stripe-should-retry"]) == (503, "true")
+    eventually(lambda: own_demo.post(PAYMENTS, parameters, key).status == 200)
+    assert own_demo.journal.movement(parameters["amount"])["state"] == "captured"

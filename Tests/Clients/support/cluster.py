@@ -126,12 +126,6 @@ class Cluster(Demo, Endpoints):
 
     # Faults
 
-    def kill(self, *names: str) -> None:
-        """kill -9."""
-        for name in names:
-            done = run("demo", "kill", name, "--dir", self.folder)
-            assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
-
     def restart_all(self, *names: str) -> None:
         """Ends each in order, if it runs, and starts it again; returns when all are ready."""
         done = run("demo", "restart", *names, "--dir", self.folder, timeout=2 * START_SECONDS)

@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import signal
 import socket
 import subprocess
 import urllib.request
@@ -109,10 +108,14 @@ class Demo:
     def acquirer(self) -> dict[str, Any]:
         return self.description["acquirers"][0]
 
+    def kill(self, *names: str) -> None:
+        """kill -9. Returns when their sockets are closed, which takes a moment."""
+        for name in names:
+            done = run("demo", "kill", name, "--dir", self.folder)
+            assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
+
     def kill_node(self) -> None:
-        """kill -9."""
-        done = run("demo", "kill", self.node["id"], "--dir", self.folder)
-        assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
+        self.kill(self.node["id"])
 
     def restart(self, process: Mapping[str, Any]) -> None:
         """Starts a node or an acquirer again; what still runs is ended in order before."""
@@ -124,8 +127,7 @@ class Demo:
         self.await_ready()
 
     def kill_acquirer(self) -> None:
-        """kill -9."""
-        os.kill(self.acquirer["pid"], signal.SIGKILL)
+        self.kill(self.acquirer["id"])
 
     def restart_acquirer(self) -> None:
         """And waits until the node has found it."""
