@@ -67,10 +67,19 @@ package struct SurplusBreaks {
             let surplus = payment.surpluses[event.number]
             let id = ClearingBreak.id(of: surplus, in: payment.id)
             if case .refused(_, let code) = event.step, surplus.isRefused {
-                let detail =
-                    "they refused to send \(surplus.amount.minorUnits) "
-                    + "\(surplus.amount.currency.code) of credit \(surplus.credit.id) back to the "
-                    + "payer, with code \(code): sunny settlement return \(id)"
+                let credit =
+                    "\(surplus.amount.minorUnits) \(surplus.amount.currency.code) "
+                    + "of credit \(surplus.credit.id)"
+                var detail =
+                    "they refused to send \(credit) back to the payer, with code \(code): "
+                    + "sunny settlement return \(id)"
+                // No processor has refused this one: `WindowOfDoubt` has kept it.
+                if code == "crossed" {
+                    detail =
+                        "\(credit) is kept, as the other credit has gone back. Return it only if "
+                        + "the shop ordered that refund; otherwise pay the shop, and return it "
+                        + "with --by-hand"
+                }
                 let found = ClearingBreak(
                     id: id, kind: .state, source: event.link, subject: "\(payment.id)",
                     detail: detail, since: event.at)

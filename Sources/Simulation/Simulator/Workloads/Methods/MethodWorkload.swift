@@ -134,7 +134,12 @@ final class MethodWorkload: Workload {
 
     func attend(_ books: Books) throws -> [String] {
         let checks = MethodChecks(books, shop)
-        for one in checks.compared { try retrySurpluses(of: one) }
+        // By the payers' requests, as an adopted payment knows neither its method nor its order.
+        for one in books.compared where one.payment.merchant == merchant {
+            let requests = one.theirs.flatMap(\.lines).filter { $0.kind == .request }
+            guard requests.contains(where: { shop.kind(of: $0.amount) != nil }) else { continue }
+            try retrySurpluses(of: one)
+        }
         if try awaitPayers() || payers.isAnyWaiting { return ["a payer is late"] }
         let open = checks.violations
         guard open.isEmpty else { return open }
@@ -177,6 +182,9 @@ final class MethodWorkload: Workload {
                 let isTaken = try await MoneyOperations($0).decideSurplus(
                     surplus.number, of: id, isRepaid: false, note: "it works again")
                 return isTaken == true ? [.corrected(eventCount: 1)] : []
+            }
+            if one.breaks.contains(where: { $0.detail.contains("pay the shop") }) {
+                cases.append("crossed_credit_kept")
             }
             guard !surplus.isRefused else { continue }
             cases.append(answers.isEmpty ? "surplus_left_to_wait" : "surplus_unconfirmed")
