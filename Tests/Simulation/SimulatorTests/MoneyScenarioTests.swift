@@ -43,6 +43,8 @@ import Testing
         let cases = [
             "hold_named_an_order", "paid_beside_kept_money", "paid_beside_a_debt", "debt_repaid",
             "debt_written_off", "payments_paused", "daily_volume_exceeded", "ended_days_compared",
+            "limited_refund_made", "limited_refund_refused", "renewal_waited",
+            "archived_hold_restored",
         ]
         try expectCases(cases, in: 2...40, least: 3) { .controls(seed: $0) }
     }

@@ -59,7 +59,7 @@ final class Restorer {
     /// Three rounds of the archive, after which a cluster counts as silent.
     private static let silence = Duration.milliseconds(6500)
     /// The time after a fault in which groups elect leaders, and the archive catches up.
-    private static let recovery = Duration.seconds(10)
+    static let recovery = Duration.seconds(10)
 
     init(_ run: SimulationRun) { (self.run, random) = (run, run.world.makeRandom("restores")) }
 

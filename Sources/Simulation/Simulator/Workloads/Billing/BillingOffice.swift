@@ -34,12 +34,17 @@ final class BillingOffice {
     /// An invoice that waits more often than this is stuck.
     private static let reopeningCountMax = 3
 
-    init(_ plan: WorkloadPlan, _ run: SimulationRun) {
-        (self.run, client, witness) = (run, run.client(for: plan), InvoiceWitness(run))
-        scope = BillingBooks.Scope(merchant: run.merchant(of: plan).id)
-        isUndisturbed = run.isAlone(plan) && run.scenario.steps.isEmpty
+    init(of merchant: MerchantID, _ client: ShopClient, isUndisturbed: Bool, _ run: SimulationRun) {
+        (self.run, self.client, witness) = (run, client, InvoiceWitness(run))
+        (scope, self.isUndisturbed) = (BillingBooks.Scope(merchant: merchant), isUndisturbed)
         // A subscription may have ended before its cancellation.
         client.refusals.append(404)
+    }
+
+    convenience init(_ plan: WorkloadPlan, _ run: SimulationRun) {
+        self.init(
+            of: run.merchant(of: plan).id, run.client(for: plan),
+            isUndisturbed: run.isAlone(plan) && run.scenario.steps.isEmpty, run)
         if plan.isAimed { run.keepBackups() }
     }
 

@@ -4,18 +4,21 @@ import Node
 import Payments
 import Primitives
 import Records
+import Recovery
 import Topology
 import Treasury
 
 /// Days pass while an operator sets and lifts the controls of two merchants. The plan's merchant
 /// gets holds, delays and reserves amid the other workloads. A risky one, which no other workload
-/// uses, also gets pauses and limits, and runs into debt.
+/// uses, also gets pauses and limits, has a subscriber, and runs into debt.
 final class ControlWorkload: Workload {
     private let plan: WorkloadPlan
     private unowned let run: SimulationRun
     private let witness: PayoutWitness
     private let shared: ControlledShop
     private let risky: ControlledShop
+    private let subscriber: PausedSubscriber?
+    private let restores: Bool
     private var shops: [ControlledShop] { [shared, risky] }
     private var random: SeededRandom
     private var bookingCount = 0
@@ -30,9 +33,19 @@ final class ControlWorkload: Workload {
         let client = ShopClient(
             run.gateway, origin: WorldBalancer.origin, secretKey: key, name: "risky")
         risky = ControlledShop(id, client, isShared: false, witness, run)
+        subscriber =
+            risky.terms.contains(.pause)
+            ? PausedSubscriber(of: id, key: key, risky.officer, run) : nil
+        // Other workloads bring their own restores to earlier backups.
+        restores =
+            random.chance(1, in: 2) && plan.isAimed && run.isAlone(plan)
+            && !run.scenario.has(.restore)
+        if restores { run.keepBackups() }
     }
 
     var counts: [String: Int] { ["controlled_sale": witness.sales.count] }
+
+    func open() throws { try subscriber?.enroll() }
 
     func play() throws {
         // Money from before the controls, and perhaps from before their cluster version.
@@ -51,11 +64,33 @@ final class ControlWorkload: Workload {
                 }
             }
             try trade(makesDebt: day > 0 && random.chance(1, in: 2))
+            try subscriber?.look()
             try passDay()
             if random.chance(1, in: 4) { try endDebts(inFull: false) }
             if day == 1 { try run.providerBooks.noteEndedDays() }
         }
+        if restores { try restoreBeforeHolds() }
         for shop in shops { try release(shop) }
+    }
+
+    /// The backup lacks the holds, so the copy has to take them from the later log.
+    private func restoreBeforeHolds() throws {
+        try trade(makesDebt: false)
+        var order = RestoreOrder()
+        order.point = .backup(id: try run.operations.backUp())
+        for shop in shops where !shop.officer.known.holdsPayouts {
+            try shop.officer.toggle(shop.terms[0])
+        }
+        let heldAt = world.elapsed
+        try world.run(for: Restorer.recovery + Operations.archiving)
+        try run.operations.restore(order)
+        if !run.operations.mayHaveLost(answeredAt: heldAt) { run.count("archived_hold_restored") }
+        // These days close the windows of doubt, which stop payouts too.
+        for _ in 0..<3 {
+            try run.calendar.pass(days: 1)
+            try world.run(for: .seconds(1))
+            for shop in shops { try shop.rest() }
+        }
     }
 
     private func trade(makesDebt: Bool) throws {
@@ -63,13 +98,13 @@ final class ControlWorkload: Workload {
         for _ in 0..<2 { risky.sell(makesDebt ? "eur" : "usd") }
         // So it meets new payouts, or only those that wait for their order.
         let isDebtLate = random.chance(1, in: 2)
-        if makesDebt, !isDebtLate { risky.refundDollars() }
+        if makesDebt, !isDebtLate { try risky.refundDollars() }
         for shop in shops { shop.shop.act() }
         // The host's next file makes some of it available.
         try world.run(for: .milliseconds(700))
         for shop in shops where random.chance(2, in: 3) { try shop.askForPayouts() }
         try world.run(for: .milliseconds(Int64.random(in: 0...300, using: &random)))
-        if makesDebt, isDebtLate { risky.refundDollars() }
+        if makesDebt, isDebtLate { try risky.refundDollars() }
         for shop in shops { try shop.rest() }
     }
 
@@ -120,10 +155,13 @@ final class ControlWorkload: Workload {
     func willRestore() { for shop in shops { shop.shop.willRestore() } }
 
     /// A restore, or a late try, may have brought a control back.
-    func finish() throws { for shop in shops { try release(shop) } }
+    func finish() throws {
+        for shop in shops { try release(shop) }
+        try subscriber?.finish()
+    }
 
     func attend(_ books: Books) throws -> [String] {
-        try finish()
+        for shop in shops { try release(shop) }
         var open = books.payouts.filter {
             $0.terms.owner.merchant == risky.merchant && $0.state == .pending
         }.map { "\($0.id) is not ordered" }
@@ -140,5 +178,6 @@ final class ControlWorkload: Workload {
 
     func violations(in books: Books) throws -> [String] {
         try shops.flatMap { try $0.violations(in: books) } + witness.violations
+            + (subscriber?.violations(in: books) ?? [])
     }
 }

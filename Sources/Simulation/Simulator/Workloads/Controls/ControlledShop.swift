@@ -13,7 +13,7 @@ final class ControlledShop {
     private unowned let run: SimulationRun
     private let witness: PayoutWitness
     private var client: ShopClient { shop.client }
-    private var refundable: [PaymentID] = []
+    private var refundable: [(id: PaymentID, cents: Int64)] = []
     /// The sales since the last look at the controls.
     private var fresh: [PaymentID] = []
     /// The sales that were certainly decided under a daily volume.
@@ -40,18 +40,19 @@ final class ControlledShop {
         func draw(_ range: ClosedRange<Int64>) -> Int64 {
             .random(in: range, using: &client.random)
         }
-        func dollars(_ cents: Int64) -> Money {
-            Money(minorUnits: cents, currency: Currency(code: "usd")!)
-        }
         let rolling = ReserveTerms.Rolling(basisPoints: draw(500...9000), dayCount: draw(2...4))!
         let all: [ControlTerms] =
             [
                 .delay(dayCount: draw(1...3)), .rollingReserve(rolling),
-                .fixedReserve([dollars(draw(1000...45_000))]),
-            ] + (isShared ? [] : [.pause, .dailyVolume(dollars(Self.dailyVolume))])
+                .fixedReserve([Self.dollars(draw(1000...45_000))]),
+            ] + (isShared ? [] : [.pause, .dailyVolume(Self.dollars(Self.dailyVolume))])
         terms =
             [.hold(limitsRefunds: !isShared && draw(0...1) == 0)]
             + all.filter { _ in draw(0...1) == 0 }
+    }
+
+    private static func dollars(_ cents: Int64) -> Money {
+        Money(minorUnits: cents, currency: Currency(code: "usd")!)
     }
 
     /// Does not wait.
@@ -70,14 +71,22 @@ final class ControlledShop {
             guard let id = answer["id"]?.text.flatMap({ PaymentID($0) }) else { return }
             witness.sales[id] = controls
             fresh.append(id)
-            if currency == "usd" { refundable.append(id) }
+            if currency == "usd" { refundable.append((id, amount)) }
         }
     }
 
-    /// Leaves a debt where they were paid out. Does not wait.
-    func refundDollars() {
-        for id in refundable { client.send("POST", "/v1/refunds", "payment_intent=\(id)") }
+    /// Leaves a debt where they were paid out. Waits only under a hold that limits refunds.
+    func refundDollars() throws {
+        let sales = refundable
         refundable = []
+        let probe = RefundProbe(merchant: merchant, client: client, officer: officer, run: run)
+        for (id, cents) in sales {
+            if !officer.known.limitsRefunds {
+                client.send("POST", "/v1/refunds", "payment_intent=\(id)")
+            } else if let fault = try probe.violation(refunding: id, of: Self.dollars(cents)) {
+                found.append(fault)
+            }
+        }
     }
 
     /// Waits for all answers, and holds the sales against the controls.
