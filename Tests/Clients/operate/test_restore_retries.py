@@ -1,10 +1,12 @@
 """A shop retries a payment that a restore has lost, and the processor charges it once."""
 
+import json
 from pathlib import Path
 
 import pytest
 import stripe
 from support.adyen_shop import browse
+from support.demo import run
 from support.processor_books import cluster_at
 from support.processor_methods import terms
 from support.processors import Processor, running_processor
@@ -60,3 +62,26 @@ def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path)
         with pytest.raises(stripe.StripeError, match=lost[0]):
             copy.pay(7000, key="sale")
         assert story(processor, 7000).count("capture") == 2  # The second is the other sale.
+
+
+def test_a_break_names_a_lost_call_that_adyens_reports_lack(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        original = cluster_at(site, adyen)
+
+        def unarchived() -> None:
+            original.pay(7000, key="sale")
+            eventually(lambda: story(adyen, 7000) == ["hold", "capture"])
+            adyen.control("settle-elsewhere")
+
+        copy = lost_after(original, unarchived)
+        opened(copy)
+        copy.await_all_ready()
+        copy.pay(5000)
+        eventually(lambda: "capture" in story(adyen, 5000))
+        adyen.control("settle")
+        eventually(lambda: run("restore", "status", *copy.asked).returncode == 0)
+
+        retry = copy.pay(7000, key="sale")
+        eventually(lambda: story(adyen, 7000).count("capture") == 2)
+        [task] = json.loads(run("restore", "status", *copy.asked, "-o", "json").stdout)["tasks"]
+        assert (task["id"], task["kind"]) == (f"{retry.id}:unreported", "question")

@@ -51,6 +51,7 @@ extension RestoreTask {
     /// The ends of the ids of the breaks in which a restore asks about a payment or a payout.
     private static let questions: Set<Substring> = [
         "canceled", "claimed", "crossed", "dropped", "owner", "reopened", "repeated", "unclaimed",
+        "unreported",
     ]
 
     /// Nil for a window that is closed.

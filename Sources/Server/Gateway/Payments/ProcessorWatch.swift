@@ -54,6 +54,24 @@ struct ProcessorWatch {
     /// Ends an attempt whose key was used, once the records tell. Those that have its first use
     /// end it themselves, unless they came while it was pending.
     private func awaitFirstUse(after pause: Duration) {
+        // Reports lack the charges that another acquirer settles, so their silence is no proof.
+        // False until the break for that is stored.
+        @Sendable func warn(of attempt: Attempt, _ payment: Payment) async -> Bool {
+            let (link, name) = (attempt.trace.link, "\(id):unreported")
+            let merchant = attempt.arrangement?.payee == .merchant ? payment.merchant : nil
+            guard let doubt = shard.window["\(BookSource(link: link, merchant: merchant))"],
+                !doubt.hasAllAttempts,
+                let books = shard.routing.directory.connector(of: link) as? any ProcessorBooks,
+                books.hasNumberedReports, await shard.replica.clearingBreak(name) == nil
+            else { return true }
+            let found = ClearingBreak(
+                id: name, kind: .unproven, source: link, subject: "\(id)",
+                detail: "it repeats a lost call that no report has: look that up at \(link), "
+                    + "and refund it there if another acquirer has settled it",
+                since: shard.clock.now(isLive: payment.isLive)
+            ).with(.noted(payment.terms.amount), in: shard.host.clusterVersion)
+            return await shard.proposeCertainly([.stored([.break(found)])])
+        }
         after(pause) {
             guard let payment = await shard.replica.payment(id),
                 let attempt = payment.attempts.last,
@@ -64,7 +82,7 @@ struct ProcessorWatch {
             let end = PaymentCommand.notSent(.authorization(attempt: attempt.number))
             if await shard.hasStandIn(for: payment) {
                 await advance(PaymentInput(first: end, then: .cancel(reason: .duplicate)))
-            } else if isKnown {
+            } else if isKnown, await warn(of: attempt, payment) {
                 await advance(PaymentInput(end))
             } else {
                 if pause == .zero {
