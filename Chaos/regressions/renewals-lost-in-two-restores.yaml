@@ -1,5 +1,5 @@
 about: Two restores lose the charges of different periods of one subscription.
-expect: No break names them as doubles, so the operator refunds none.
+expect: Their breaks end as invoices take them, so the operator refunds none.
 seed: 17149
 cluster:
   nodes: [eu/a, us/b, ap/b]

@@ -38,6 +38,18 @@ struct DoubleDesk {
         while await inLane({ await checkPage(limit: limit) }) {}
         for found in await replica.openBreaks() where !shard.hasEnded {
             if let line = found.line { await review(found, line) }
+            // A second restore may have lost the invoices that tell two renewals apart.
+            guard found.isOfTwoCharges, let id = PaymentID(found.subject), let other = found.twin,
+                id != other.standIn, let twin = await replica.payment(other), twin.isAdopted,
+                let lost = await replica.payment(id), await isOtherRenewal(twin, than: lost)
+            else { continue }
+            var ended = found
+            ended.resolution = "no double: the two are not for the same renewal"
+            await inLane {
+                if await replica.clearingBreak(found.id) == found {
+                    await treasury.store([.break(ended)])
+                }
+            }
         }
     }
 
@@ -200,34 +212,25 @@ struct DoubleDesk {
     /// Renewals have the amount and the card of earlier ones. One cannot repeat a lost charge if
     /// its period began after the opening, or if that charge has paid another renewal.
     private func isOtherRenewal(_ twin: Payment, than lost: Payment) async -> Bool {
-        guard let own = await renewal(of: twin) else {
-            // A second restore may have lost the twin's invoice too. Should none take the twin, a
-            // merchant with subscriptions gets its break `:unclaimed`.
-            guard twin.isAdopted, twin.terms.details.invoice == nil,
-                [twin, lost].allSatisfy({ $0.attempts.last?.arrangement != nil })
-            else { return false }
-            // A renewal's ids begin with slot, period, and two characters of its subscription.
-            let (first, second) = (lost.id.stem.text.prefix(9), twin.id.stem.text.prefix(9))
-            guard first != second else { return false }
-            if await renewal(of: lost)?.payment == lost.id { return true }
-            guard first.suffix(2) == second.suffix(2) else { return false }
-            let owner = MerchantMode(merchant: twin.merchant, isLive: twin.isLive)
-            let query = AggregateQuery(
-                group: shard.group, kind: AggregateKind(.subscription), owner: owner.listText,
-                limit: 1)
-            return await !replica.list(query).isEmpty
-        }
-        if let other = await renewal(of: lost), other.id != own.id, other.payment == lost.id {
-            return true
-        }
         // A stand-in may not name its invoice, but its reference names that one's payment.
-        let key = AggregateKey.backup(WatchedCharge(lost, .lost).id, in: shard.group)
-        if case .backup(.charge(let row))? = await replica.fetch(key), let id = row.namesake,
-            let namesake = await replica.payment(id), lost.standsIn(for: namesake),
-            let other = await renewal(of: namesake), other.id != own.id
-        {
-            return true
+        func renewalOfNamesake(_ charge: Payment) async -> Invoice? {
+            let key = AggregateKey.backup(WatchedCharge(charge, .lost).id, in: shard.group)
+            guard case .backup(.charge(let row))? = await replica.fetch(key), let id = row.namesake,
+                let namesake = await replica.payment(id), namesake.merchant == charge.merchant,
+                namesake.isLive == charge.isLive
+            else { return nil }
+            return await renewal(of: namesake)
         }
+        var (own, other) = (await renewal(of: twin), await renewal(of: lost))
+        if own == nil, twin.isAdopted { own = await renewalOfNamesake(twin) }
+        if other?.payment != lost.id { other = await renewalOfNamesake(lost) }
+        guard let own else {
+            // A second restore may have lost the twin's invoice too. At a processor, a repetition
+            // of the other renewal would have named that one's payment.
+            return other != nil && twin.isAdopted && twin.terms.details.invoice == nil
+                && [twin, lost].allSatisfy { $0.attempts.last?.arrangement != nil }
+        }
+        if let other { return other.id != own.id }
         guard let end = shard.window.newest(isLive: twin.isLive)?.end else { return false }
         return own.period.end >= end.advanced(byMilliseconds: Doubt.marginMilliseconds)
     }

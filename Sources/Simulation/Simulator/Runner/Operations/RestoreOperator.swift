@@ -24,6 +24,8 @@ final class RestoreOperator {
 
     /// The day on which it has first seen each open window of test mode.
     private var openSince: [String: CivilDay] = [:]
+    /// The doubles that have had their round for invoices.
+    private var postponed: Set<String> = []
 
     init(_ run: SimulationRun) { self.run = run }
 
@@ -77,6 +79,7 @@ final class RestoreOperator {
         let (id, commands) = (found.id, found.commands)
         if found.kind == .double, !commands.contains(.adopt) {
             if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
+            if try awaitsInvoices(found) { return "double_awaits_invoices" }
             if commands.contains(.refund), try !hasEmptyHalf(found) {
                 return try end(id, .refund, as: "double_refunded")
             }
@@ -91,7 +94,7 @@ final class RestoreOperator {
         }
         // These only ask for a look at adopted money, which the checks take.
         if [":canceled", ":owner", ":reopened", ":crossed", ":claimed", ":unclaimed"].contains(
-            where: id.hasSuffix) || id.contains(":dropped-")
+            where: id.hasSuffix) || id.contains(":dropped-") || id.hasSuffix(":unreported")
         {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "adoption_confirmed"
@@ -131,6 +134,19 @@ final class RestoreOperator {
             [.resent(try await MoneyOperations($0).resend(id, note: "they have none"))]
         }
         return answers == [.resent(.mayBeCharged)] ? "resend_refused" : "order_sent_again"
+    }
+
+    /// Two lost charges may be two renewals. Their invoices get one round after the windows.
+    private func awaitsInvoices(_ found: ClearingBreak) throws -> Bool {
+        guard run.operations.restoreCount > 1, !postponed.contains(found.id) else { return false }
+        let payments = try GatewaySnapshot.read(gateway).payments
+        guard let twin = payments.first(where: { $0.id == found.twin }), twin.isAdopted,
+            payments.contains(where: {
+                $0.merchant == twin.merchant && $0.terms.details.invoice != nil
+            })
+        else { return false }
+        if try doubts().isEmpty { postponed.insert(found.id) }
+        return true
     }
 
     /// Looks a line up in the host's portal.
