@@ -6,7 +6,7 @@ import pty
 import shutil
 import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -64,6 +64,17 @@ class Disaster:
             process.kill()
         assert reached
 
+    def kill_when(self, has_begun: Callable[[], object]) -> None:
+        """Kills the command with its scripts. A step's files may last only milliseconds."""
+        command = [binary(), *self.command, *ANSWERS]
+        with subprocess.Popen(command, start_new_session=True) as process:
+            while process.poll() is None:
+                if has_begun():
+                    os.killpg(process.pid, signal.SIGKILL)
+                with suppress(subprocess.TimeoutExpired):
+                    process.wait(0.001)
+        assert process.returncode in (0, -signal.SIGKILL)
+
 
 @pytest.fixture
 def disaster(site: Site) -> Iterator[Disaster]:
@@ -108,6 +119,31 @@ def test_it_goes_on_after_each_interruption_and_assumes_no_answer(disaster: Disa
     assert must(*command, "--original-is-off")["is_ready"]
     assert v1.payment_intents.retrieve(paid).status == "succeeded"
     assert "window acquirer" in refused(0, *command)
+
+
+@pytest.mark.long
+def test_it_goes_on_after_a_kill_within_each_step(disaster: Disaster) -> None:
+    original, copy = disaster.original, disaster.copy
+    v1, paid = original.v1, original.pay(1099).id
+    original.back_up()
+    original.kill(*original.names)
+    draft, node = copy.with_suffix(".unfinished-restore"), copy / "eu-1"
+
+    # On a busy machine the kill may come only after its step.
+    for signs in (
+        [draft / "eu-1", copy],
+        [node / "data/restoring/state.sqlite", node / "data/state.sqlite"],
+    ):
+        disaster.kill_when(lambda signs=signs: any(it.exists() for it in signs))
+    disaster.kill_when((copy / "env").exists)
+    # The opening's first write to the archive fences the original.
+    archive = original.site.backups
+    archived = list(os.walk(archive))
+    disaster.kill_when(lambda: list(os.walk(archive)) != archived)
+
+    assert must(*disaster.command, *ANSWERS)["is_ready"]
+    assert v1.payment_intents.retrieve(paid).status == "succeeded"
+    assert not draft.exists() and not disaster.tasks("closed")
 
 
 def test_a_wrong_folder_is_left_alone(tmp_path: Path) -> None:
