@@ -565,9 +565,10 @@ groups:
         annotations:
           summary: "The gateway or a processor account refuses renewals. Run sunny doctor."
           description: >-
-            Invoices wait for a cause that is not their payers', such as a missing exchange rate or
-            a processor's settings. Run `sunny doctor` and `sunny links check`. Each invoice names
-            its cause in `collection_error`. See docs/reference/api/collection.md.
+            Invoices wait for a cause that is not their payers', such as a missing exchange rate,
+            a processor's settings or their merchant's daily volume. Run `sunny doctor`,
+            `sunny links check` and `sunny controls show`. Each invoice names its cause in
+            `collection_error`. See docs/reference/api/collection.md.
           runbook: docs/reference/alerts.md#sunnyrenewalsrefused
       - alert: SunnyRenewalsOverdue
         expr: sunny_billing_overdue > 0

@@ -79,6 +79,7 @@ struct Passing {
 
     /// With a failure, nothing was sent.
     private func sendUnderKey() async throws(SourceFault) -> QueryReply {
+        if await isPaused() { return .move(.answered(status: 400, body: Self.paused.bytes)) }
         guard let claim = request.claim else { return .move(try await send()) }
         let ceded = await source.shard.cede(claim, of: source.owner.merchant)
         if case .failed(let failure) = ceded { return .failure(failure) }
@@ -93,6 +94,47 @@ struct Passing {
         }
         return .move(reply)
     }
+
+    /// A retry goes on, as only Stripe knows whether its first request has charged the payer.
+    private func isPaused() async -> Bool {
+        guard await replica.account(source.owner.merchant)?.controls.pausesPayments == true,
+            asksForMoney
+        else { return false }
+        guard let claim = request.claim, let known = await replica.record(claim) else {
+            return true
+        }
+        return known.isExpired(at: source.shard.clock.nextStamp())
+    }
+
+    /// A new subscription counts also with a trial, as no pause reaches Stripe's renewals.
+    private var asksForMoney: Bool {
+        let words = segments.dropFirst().map(String.init)
+        guard request.method == "POST", let last = words.last else { return false }
+        let pairs = FormText.pairs(request.body).map { "\($0.name)=\($0.value.lowercased())" }
+        // An even place has an id, which a shop may have chosen.
+        let action = words.count % 2 == 1 ? last : ""
+        return switch action {
+        case "charges", "subscriptions", "pay", "resume", "increment_authorization": true
+        case "payment_intents": pairs.contains("confirm=true")
+        case "confirm": words[0] == "payment_intents"
+        default:
+            words == ["checkout", "sessions"] || pairs.contains { Self.billsNow.contains($0) }
+        }
+    }
+
+    private static let billsNow = [
+        "billing_cycle_anchor=now", "proration_behavior=always_invoice", "trial_end=now",
+    ]
+
+    private static let paused: JSONValue = [
+        "error": [
+            "type": "invalid_request_error", "code": "payments_paused",
+            "message": """
+            Your payment provider has paused new payments of this account. The request was not \
+            passed on to Stripe, and nothing was charged. Contact your provider.
+            """,
+        ]
+    ]
 
     private func change(_ id: CustomerID) async throws(SourceFault) -> QueryReply {
         if await removesLastMethod(of: id) {

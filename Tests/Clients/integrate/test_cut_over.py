@@ -499,6 +499,34 @@ def test_a_retry_goes_to_the_side_that_first_took_its_key(move: Move) -> None:
     assert move.stripe.get(path)["balance"] == -700
 
 
+def test_a_pause_stops_passed_payments_but_not_their_retries(move: Move) -> None:
+    one, shop = move.stripe.subscribe(), move.shop
+    customer = one["customer"]
+    link = move.stripe.post("payment_methods/pm_link/attach", customer=customer)["id"]
+    sale = f"amount=700&currency=usd&customer={customer}&payment_method={link}"
+    sale += "&off_session=true&confirm=true"
+    pause = ("pause", "--merchant", move.merchant.id, "--reason", "a review")
+
+    def pay(key: str) -> wire.Answer:
+        headers = {"Authorization": f"Bearer {shop.key}", "Idempotency-Key": key}
+        return wire.send(shop.base, "POST", "/v1/payment_intents", sale, headers)
+
+    move.copy()
+    first = pay("before").json["id"]
+    operate(move.demo, "controls", "set", *pause)
+    refused = [
+        pay("during"),
+        pay("during"),
+        shop.send("POST", f"invoices/{one['latest_invoice']}/pay"),
+        shop.send("POST", f"subscriptions/{one['id']}", billing_cycle_anchor="now"),
+    ]
+    assert {it.error["code"] for it in refused} == {"payments_paused"}
+    assert pay("before").json["id"] == first
+    shop.post(f"subscriptions/{one['id']}", cancel_at_period_end=True)
+    operate(move.demo, "controls", "lift", *pause)
+    assert pay("during").json["status"] == "succeeded"
+
+
 def test_the_way_back_carries_changes_or_refuses(move: Move) -> None:
     noted, ending, ended, larger = all_four = [move.stripe.subscribe() for _ in range(4)]
     customer, gone = f"customers/{noted['customer']}", move.stripe.subscribe()

@@ -1,5 +1,6 @@
 """Paused payments, a day's volume, limited refunds, prices, and the statement of fees."""
 
+import json
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
@@ -8,10 +9,12 @@ from typing import Any
 
 import pytest
 import stripe
+from support import cards
 from support.checkout import new_session, send_form
 from support.demo import Demo, run
 from support.device import Device
 from support.money import DISPUTE_FEE, Merchant, advance, operate
+from support.node import LIVE_KEY, running_gateway
 from support.reports import report, rows_of
 from support.waiting import eventually
 
@@ -84,6 +87,73 @@ def test_a_pause_keeps_the_later_sales_of_a_device_beyond_their_age(cluster: Dem
     assert refusal(shop.pay, 50) == EXCEEDED
 
 
+def test_a_kept_sale_has_time_left_whenever_its_pause_ends(cluster: Demo) -> None:
+    shop = Merchant(cluster)
+    control(shop, "set", "pause")
+    till = Device(cluster.base, shop.key).allow(age=1800)
+    upload = till.upload([till.sale(800, hours=-1)])
+    [kept] = upload["results"]
+    assert (kept["status"], upload["offline"]["limits"]) == ("accepted", [])
+
+    def seconds_left() -> int:
+        intent = till.api("GET", f"/v1/payment_intents/{kept['payment_intent']}")
+        return intent["offline"]["expires_at"] - intent["created"]
+
+    eventually(lambda: seconds_left() > 3600)
+    control(shop, "lift", "pause")
+    assert till.payment(kept)["status"] == "succeeded"
+    assert till.upload([])["offline"]["limits"]
+    assert till.codes(till.sale(800, hours=-1)) == ["too_old"]
+
+
+@pytest.mark.long
+def test_the_last_control_stays_while_the_queue_is_long(own_demo: Demo) -> None:
+    shop = Merchant(own_demo)
+    control(shop, "set", "daily-volume", "--amount", "usd:50")
+    till = Device(own_demo.base, shop.key).allow()
+    uploads = [till.upload([till.sale(100) for _ in range(50)]) for _ in range(20)]
+    assert [len(it["offline"]["limits"]) for it in uploads] == [1] * 19 + [0]
+    control(shop, "set", "pause")
+    control(shop, "lift", "pause")
+    lift = ("controls", "lift", "daily-volume", "--merchant", shop.id, "--reason", "reviewed")
+    assert "1000 offline payments" in run(*lift, "--dir", own_demo.folder).stderr
+    control(shop, "set", "daily-volume", "--amount", "usd:100000")
+    eventually(lambda: till.upload([])["offline"]["limits"], within=60)
+    operate(own_demo, *lift)
+
+
+def test_merchants_of_the_files_get_defaults_once_and_no_invented_rate(tmp_path: Path) -> None:
+    old, new = (("--merchant", f"acct_00000000000shop0{it}") for it in (1, 3))
+    limit = ("daily-volume", "--amount", "eur:5000", "--reason", "new")
+    with running_gateway(tmp_path) as gateway:
+
+        def controls(*words: str) -> list[str]:
+            admin = gateway.admin.removeprefix("http://")
+            done = run("controls", *words, "--admin", admin, "-o", "json")
+            assert done.returncode == 0, done.stderr
+            return [it["control"] for it in json.loads(done.stdout)["controls"]]
+
+        eventually(lambda: controls("show", *old) == [])
+        eventually(lambda: controls("set", *limit, "--defaults"))
+        controls("set", "hold", "--defaults", "--reason", "new")
+        with gateway.configuration.open("a") as file:
+            file.write(f"  - id: {new[1]}\n    name: Third shop\n    mode: test\n")
+            file.write(f"    secret_key_digests: [{'ab' * 32}]\n")
+        gateway.restart()
+        eventually(lambda: controls("show", *new) == ["hold", "daily-volume"])
+        controls("lift", "hold", *new, "--reason", "known")
+        gateway.restart()
+        eventually(lambda: controls("set", *limit, *old) == ["daily-volume"])
+
+        sale = {"amount": 700, "currency": "usd", "confirm": "true"}
+        sale |= {"payment_method_data[type]": "card"}
+        sale |= cards.flat_card(cards.REAL_LOOKING, below="payment_method_data[card]")
+        answer = gateway.send("POST", "/v1/payment_intents", sale, LIVE_KEY)
+        assert answer.error["code"] == "exchange_rate_missing"
+        assert gateway.pay(amount=700).status == "succeeded"
+        assert controls("show", *new) == ["daily-volume"]
+
+
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
     shop = Merchant(cluster)
     v1, card = shop.v1, "pm_card_visa"
@@ -108,9 +178,17 @@ def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
     assert (renewal()["status"], renewal()["attempt_count"]) == ("open", 0)
     assert v1.subscriptions.retrieve(subscription.id).status == "active"
 
+    assert cluster.metric("sunny_invoices_refused") == 0
+    control(shop, "set", "daily-volume", "--amount", "usd:699")
     control(shop, "lift", "pause")
     operate(cluster, "clock", "advance", "1h")
+    eventually(lambda: cluster.metric("sunny_invoices_refused") == 1)
+    assert renewal()["collection_error"]["code"] == EXCEEDED
+
+    control(shop, "lift", "daily-volume")
+    operate(cluster, "clock", "advance", "1h")
     eventually(lambda: renewal()["status"] == "paid")
+    eventually(lambda: cluster.metric("sunny_invoices_refused") == 0)
     assert (len(v1.charges.list().data), shop.events("invoice.payment_failed")) == (2, [])
 
 

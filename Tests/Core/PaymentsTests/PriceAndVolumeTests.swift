@@ -60,6 +60,8 @@ struct PriceAndVolumeTests {
             (Walk.authorized.after(.cancel(reason: nil)), 0),
             (Walk.authorized.after(.capture(amount: 600)), 600),
             (Walk.paid.after(.refund(amount: nil, reason: nil, metadata: [])), 1000),
+            (Walk.granted.after(.capture(amount: 1300)), 1300),
+            (later.after(.capture(amount: 1300)), 300),
             (later.after(.capture(amount: nil)), 0), (later.after(.increment(total: 1200)), 200),
         ]
         for (walk, share) in cases {
@@ -67,17 +69,18 @@ struct PriceAndVolumeTests {
         }
     }
 
-    @Test("other currencies count at their rates, and by their numbers without one")
+    @Test("other currencies count at their rates, and not at all without one")
     func currencies() throws {
         var volume = DayVolume(of: today)
         volume[Fixture.payment] = Money(minorUnits: 1000, currency: Fixture.usd)
         let limit = Money(minorUnits: 1000, currency: RateTable.euro)
         let rates = try converter()
-        for currency in [RateTable.euro, try #require(Currency(code: "chf"))] {
-            let amounts = [200, 201].map { Money(minorUnits: $0, currency: currency) }
-            #expect(amounts.map { volume.admits($0, within: limit, at: rates) } == [true, false])
-        }
+        let amounts = [200, 201].map { Money(minorUnits: $0, currency: RateTable.euro) }
+        #expect(amounts.map { volume.admits($0, within: limit, at: rates) } == [true, false])
         #expect(volume.admits(limit, within: limit, at: nil) == nil)
+        let francs = try #require(Currency(code: "chf"))
+        volume[Fixture.payment] = Money(minorUnits: 1000, currency: francs)
+        #expect(volume.admits(limit, within: limit, at: rates) == true)
         volume[Fixture.payment] = nil
         #expect(volume.admits(limit, within: limit, at: nil) == true)
     }

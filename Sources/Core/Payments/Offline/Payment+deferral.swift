@@ -73,7 +73,10 @@ extension Payment {
         case .proveClose(let attempt): .success(decideProof(of: attempt, context))
         case .extend:
             .success(
-                isDeferred && deferral.map { $0.expires <= context.now } == true
+                isDeferred
+                    && deferral.map {
+                        $0.expires <= context.now.advanced(byMilliseconds: Self.graceMilliseconds)
+                    } == true
                     ? [.deferral(.extended(at: context.now))] : [])
         }
     }

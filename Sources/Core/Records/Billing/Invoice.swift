@@ -227,7 +227,9 @@ public struct Invoice: Hashable, Sendable {
 
     /// Whether it is still retried after a refusal that only the operator can end.
     public var awaitsOperator: Bool {
-        hasFault && status == .open && collection != .none && testClock == nil && control == nil
+        // A pause is meant to keep renewals waiting. A daily volume may do so for ever, unnoticed.
+        hasFault && status == .open && collection != .none && testClock == nil
+            && control != .object(.unserved(.paymentsPaused))
     }
 
     /// The refusal of its last attempt, if that was by a control over the merchant.

@@ -35,6 +35,10 @@ package struct DayVolume: Sendable {
             case .captured: sum += min(asked, attempt.collectible)
             case .declined, .notSent, .reversed, .voided: break
             }
+            if let hold = attempt.hold, hold.collectible > hold.authorized {
+                let ofDay = hold.captures.filter { $0.at >= day.start && $0.refusalCode == nil }
+                sum += min(hold.collectible - hold.authorized, ofDay.reduce(0) { $0 + $1.amount })
+            }
         }
         return Money(minorUnits: sum, currency: payment.terms.amount.currency)
     }
@@ -50,8 +54,8 @@ package struct DayVolume: Sendable {
         }
     }
 
-    /// Whether it stays within a limit with a further amount. Without any rate, the minor units of
-    /// another currency count as the limit's.
+    /// Whether it stays within a limit with a further amount. A currency without a rate does not
+    /// count, so the caller refuses new amounts in it.
     ///
     /// - Returns: nil when it needs `rates`, which are not loaded yet.
     package func admits(_ amount: Money, within limit: Money, at rates: Converter?) -> Bool? {
@@ -61,7 +65,7 @@ package struct DayVolume: Sendable {
         for (currency, sum) in all where sum > 0 {
             guard let rates else { return nil }
             let money = Money(minorUnits: Int64(clamping: sum), currency: currency)
-            total += Int128(rates.estimate(money, in: limit.currency) ?? money.minorUnits)
+            total += Int128(rates.estimate(money, in: limit.currency) ?? 0)
         }
         return total <= Int128(limit.minorUnits)
     }

@@ -60,7 +60,7 @@ package struct ControlsPage: Codable, Sendable {
     private var begunOrders: [Order] = []
     private var furtherOrders = 0
     private var outOfReach: [OwnAccount] = []
-    /// The same in sentences.
+    /// The same in sentences, and other warnings.
     package private(set) var notes: [String] = []
 
     /// Nil when a shard does not answer, or there is no such merchant.
@@ -69,12 +69,14 @@ package struct ControlsPage: Codable, Sendable {
         guard let text = parameters["merchant"] else {
             guard let defaults = await store.defaults() else { return nil }
             controls = defaults.all.map { Entry($0) }
+            noteRates(for: defaults)
             return
         }
         guard let id = MerchantID(text),
             case .success(let account?) = await MerchantAccounts(node).account(id)
         else { return nil }
         controls = account.controls.all.map { Entry($0) }
+        noteRates(for: account.controls)
         guard account.controls.holdsPayouts else { return }
         guard let begun = await store.begunOrders(of: account) else { return nil }
         add(begun, furtherCount: account.controls.begun.furtherCount)
@@ -82,6 +84,13 @@ package struct ControlsPage: Codable, Sendable {
             guard let sales = await store.ownAccountSales(of: owner) else { return nil }
             for one in sales { add(one) }
         }
+    }
+
+    private mutating func noteRates(for controls: MerchantControls) {
+        guard let code = controls.dailyVolume?.currency.code else { return }
+        notes.append(
+            "The daily volume refuses payments in a currency that has no exchange rate to "
+                + "\(code). See sunny rates.")
     }
 
     private mutating func add(_ begun: [Payout], furtherCount: Int) {

@@ -63,7 +63,14 @@ struct SaleUpload {
     }
 
     private func receive(of device: Device) async -> CommandReply {
-        let terms = await shard.replica.offlineSettings(of: device.owner).terms
+        var terms = await shard.replica.offlineSettings(of: device.owner).terms
+        // A control may have filled the queue, so that the sale has aged on its device. The bound
+        // ends one that no node can decrypt, which blocks its till.
+        if let controls = await shard.replica.account(context.merchant)?.controls,
+            controls.pausesPayments || controls.dailyVolume != nil
+        {
+            terms.ageSecondsMax = 30 * 86_400
+        }
         // A refusal is final, so it must not come from a split or from the leader's own clock.
         guard !shard.hasEnded, shard.host.clusterTime.isKnown else { return .failure(.unavailable) }
         let arrival = SaleArrival(sale: sale, device: device, now: shard.clock.nextStamp())

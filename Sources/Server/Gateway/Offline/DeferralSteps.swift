@@ -134,6 +134,14 @@ struct DeferralSteps {
         case .wait, .hold: return nil
         case .send, .watch: break
         }
+        // Extended an hour ahead, a kept sale has its turn whenever the control ends.
+        if payment.offline?.device != nil, case let now = shard.clock.now(isLive: payment.isLive),
+            deferral.expires <= now.advanced(byMilliseconds: 3_600_000),
+            let controls = await shard.replica.account(payment.merchant)?.controls,
+            controls.pausesPayments || controls.dailyVolume != nil
+        {
+            return .deferral(.extend)
+        }
         // A rule may have come into force while it waited.
         do throws(Refusal) {
             var question = try await shard.decider.law.question(

@@ -248,15 +248,12 @@ package actor Decider: LoopActor {
         guard let controls = await replica.account(owner.merchant)?.controls else { return nil }
         guard !controls.pausesPayments else { return .object(.unserved(.paymentsPaused)) }
         guard let limit = controls.dailyVolume else { return nil }
-        // A rough rate is better than none: it only weighs currencies, and moves no money.
-        let table: RateTable? =
-            switch await options.rates?.installedRates() ?? .noPack {
-            case .loading: nil
-            case .noPack: InventedRates.table
-            case .pack(_, let known): RateTable(InventedRates.table.rates + known.rates)
-            }
-        let today = CivilDay(clock.nextStamp())
-        let rates = table.map { Converter(nil, table: $0, pack: nil, today: today) }
+        // A stale rate will do: it only weighs currencies, and moves no money.
+        let rates = await converter(nil, isLive: owner.isLive)
+        if let rates, rates.estimate(amount, in: limit.currency) == nil {
+            let lacking = rates.estimate(amount, in: RateTable.euro) == nil ? amount : limit
+            return .object(.rate(.missing(lacking.currency)))
+        }
         return await volumes.refusal(
             of: amount, for: owner, within: limit, at: rates, reservingFor: payment)
     }
@@ -306,8 +303,11 @@ package actor Decider: LoopActor {
             // The test clock's lead at the upload.
             let lead = payment.created.milliseconds - deferral.stamp.milliseconds
             let made = sale.storedAt.advanced(byMilliseconds: payment.isLive ? 0 : -lead)
+            // Older sales are taken under a control, but a device can claim any date.
+            let earliest = deferral.stamp.advanced(
+                byMilliseconds: -1000 * OfflineTerms.ageSecondsRange.upperBound)
             isControlled = [controls[.pause], controls[.dailyVolume]].contains { control in
-                control.map { $0.since <= max(made, device.created) } == true
+                control.map { $0.since <= max(made, device.created, earliest) } == true
             }
         }
         if isControlled, let amount = command.newAmount(of: payment),

@@ -16,7 +16,7 @@ struct DeviceUpload {
 
     /// Each is a commit, one after the other: with 150 ms between regions they fit the deadline.
     static let saleCountMax = 50
-    /// Of the request's time, for the last sale and the answer's two reads.
+    /// Of the request's time, for the last sale and the answer's reads.
     private static let reserve = Duration.seconds(5)
 
     private var service: MerchantService { reader.service }
@@ -45,7 +45,14 @@ struct DeviceUpload {
             if case .retry(.unavailable) = result { isHalted = true }
             results.append((sale.header.number, result))
         }
-        let terms = try await reader.offlineStanding().terms
+        let standing = try await reader.offlineStanding()
+        var terms = standing.terms
+        // Tills stop selling before a control fills the queue. Its rest is for those now offline.
+        if let controls = try await reader.ask(.account)?.controls,
+            controls.pausesPayments || controls.dailyVolume != nil && standing.count >= 1000
+        {
+            terms.isEnabled = false
+        }
         let newest = texts.isEmpty ? device : try await reader.device(device.id) ?? device
         return Answer(for: reader.viewer) { writer in
             writer.member("object", "device_upload")
