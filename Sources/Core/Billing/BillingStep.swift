@@ -93,6 +93,9 @@ public enum BillingNeed: Hashable, Sendable {
     /// It has no row, and fills the context's `returned`. Invoices have not kept that fact before
     /// version 26 of the cluster.
     case returned(PaymentID)
+    /// These have no row either, and fill `creditDoubts` and `lostCharges`.
+    case creditDoubt(CustomerID)
+    indirect case lostCharge(of: Invoice, paying: PaymentMethodID?)
 }
 
 public struct BillingContext: Sendable {
@@ -115,6 +118,8 @@ public struct BillingContext: Sendable {
     public var rows: [BillingNeed: MerchantRecord?] = [:]
     /// As `Payment.amountReturned`.
     public var returned: [PaymentID: Int64] = [:]
+    public var creditDoubts: [CustomerID: CreditDoubt] = [:]
+    public var lostCharges: [BillingNeed: LostCharge] = [:]
 
     public init(
         owner: MerchantMode, now: Timestamp, seed: [UInt8], entropy: [UInt8],

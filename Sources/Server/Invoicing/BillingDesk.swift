@@ -120,14 +120,21 @@ package struct BillingDesk: Sendable {
     /// Meets a need that has no row.
     private func answer(_ need: BillingNeed, in context: inout BillingContext) async {
         context.rows.updateValue(nil, forKey: need)
-        if case .returned(let id) = need {
+        switch need {
+        case .returned(let id):
             context.returned[id] = await shard.replica.payment(id)?.amountReturned
+        case .creditDoubt(let id):
+            context.creditDoubts[id] = await CreditDoubts(shard: shard).doubt(about: id, of: owner)
+        case .lostCharge(let draft, let method):
+            context.lostCharges[need] = await RestoreGuard.of(shard, isLive: owner.isLive)?
+                .lostCharge(of: draft, paying: method)
+        case .record, .product, .coupon, .settings: break
         }
     }
 
     private func key(of need: BillingNeed) -> AggregateKey? {
         switch need {
-        case .returned: nil
+        case .returned, .creditDoubt, .lostCharge: nil
         case .record(let id): .record(id, in: shard.group)
         case .product(let id):
             .record(RecordID(.product, owner.stem(of: id.description)), in: shard.group)

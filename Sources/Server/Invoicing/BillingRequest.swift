@@ -172,6 +172,10 @@ private struct DecideBilling: RecordCommand {
         let decision: BillingDecision
         do { decision = try await desk.decide(.command(command)) } catch {
             if error.kind == .busy { return .reply(.failure(.lockTimeout)) }
+            // The key stays free, as only it gives a retry the ids of its lost invoice.
+            if error == .restoreUnconfirmed {
+                return .reply(.outcome(.refused(Refusal(error), nil), replayOf: nil))
+            }
             throw Refusal(error)
         }
         // Time has passed since the lanes were chosen, which may have changed the decision.

@@ -136,7 +136,14 @@ def test_the_debt_and_the_credit_of_lost_invoices_count_once(site: Site) -> None
         done = v1.invoices.pay(draft(v1, payer), {"payment_method": method})
         paid[payer].append(done.amount_paid)
 
-    copy = lost_after(original, lambda: [pay(payer, "pm_card_amex") for payer in paid])
+    retrier = v1.customers.create({"source": "tok_mastercard", "balance": -200}).id
+
+    def lost() -> None:
+        for payer in paid:
+            pay(payer, "pm_card_amex")
+        v1.invoices.pay(draft(v1, retrier))
+
+    copy = lost_after(original, lost)
     copy.adopt()
     v1 = copy.v1
 
@@ -144,24 +151,38 @@ def test_the_debt_and_the_credit_of_lost_invoices_count_once(site: Site) -> None
         must("clock", "advance", "1h", "--wait", 0, *copy.asked)
         return " ".join(refused(1, "restore", "status", *copy.asked).split())
 
+    adopted = {it.id for it in v1.payment_intents.list()}
+    retried = v1.invoices.pay(draft(v1, retrier), {"expand": ["payments"]})
+    assert retried.amount_paid == 800
+    assert retried.payments.data[0].payment.payment_intent in adopted
     eventually(lambda: "correct the customer's balance" in listed())
     price = {"currency": "usd", "unit_amount": 700, "recurring": {"interval": "month"}}
     line = {"price_data": price | {"product_data": {"name": "News"}}, "quantity": 1}
-    order = {"mode": "subscription", "customer": debtor, "line_items": [line]}
-    page = v1.checkout.sessions.create(order | {"success_url": "https://shop.example"}).url
-    assert "problem=unavailable" in checkout.send_form(page)
+    order = {"mode": "subscription", "success_url": "https://shop.example", "line_items": [line]}
+    for payer in paid:
+        page = v1.checkout.sessions.create(order | {"customer": payer}).url
+        assert "problem=unavailable" in checkout.send_form(page)
     again = v1.invoices.finalize_invoice(draft(v1, debtor), {"expand": ["payments"]})
     assert "problem=unavailable" in checkout.send_form(again.hosted_invoice_url)
     intent = again.payments.data[0].payment.payment_intent
     for request in (
         lambda: v1.invoices.pay(again.id),
+        lambda: v1.invoices.pay(draft(v1, creditor)),
         lambda: v1.payment_intents.confirm(intent, {"payment_method": "pm_card_visa"}),
     ):
         with pytest.raises(stripe.InvalidRequestError) as refusal:
             request()
         assert refusal.value.code == "restore_unconfirmed"
     assert v1.invoices.retrieve(again.id).attempt_count == 0
+
+    # No request is a retry any more. Only the new credit is used.
+    must("clock", "advance", "3d", "--wait", 0, *copy.asked)
+    book(v1, creditor, -100)
     pay(creditor, "pm_card_visa")
+    session = v1.checkout.sessions.create(order | {"customer": creditor})
+    assert "problem" not in checkout.send_form(session.url)
+    eventually(lambda: v1.invoices.list({"customer": creditor}).data[0].amount_paid == 700)
+    assert v1.customers.retrieve(creditor).balance == -300
 
     v1.invoices.void_invoice(again.id)
     for payer, amount in balances.items():
@@ -171,7 +192,7 @@ def test_the_debt_and_the_credit_of_lost_invoices_count_once(site: Site) -> None
     assert wire.send(copy.base, "POST", f"{NOTICES}/{notice['id']}/confirm", {}, own).status == 200
     for payer in paid:
         pay(payer, "pm_card_visa")
-    assert paid == {debtor: [1500, 1000], creditor: [700, 700, 1300]}
+    assert paid == {debtor: [1500, 1000], creditor: [700, 900, 1000]}
 
 
 @pytest.mark.long

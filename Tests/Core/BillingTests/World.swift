@@ -19,6 +19,8 @@ final class World {
     /// The merchant's last reopening.
     var reopened: Timestamp?
     var restored: Timestamp?
+    var creditDoubt: CreditDoubt?
+    var lostCharge: LostCharge?
     var clusterVersion = ClusterVersion.newest
     /// The returns that no invoice was told of.
     var returned: [PaymentID: Int64] = [:]
@@ -68,12 +70,14 @@ final class World {
         (context.reopened, context.restored) = (reopened, restored)
         context.clusterVersion = clusterVersion
         context.returned = returned
+        context.creditDoubts[customerID] = creditDoubt
         roundCount = 0
         while true {
             do { return try engine(context) } catch .needs(let needs) {
                 roundCount += 1
                 try #require(!needs.isEmpty && needs.allSatisfy { context.rows[$0] == nil })
                 for need in needs { context.rows.updateValue(row(need), forKey: need) }
+                for need in needs { context.lostCharges[need] = lostCharge }
             } catch .refused(let refusal) {
                 throw refusal
             }

@@ -93,6 +93,7 @@ extension BillingContext {
         var next = BillingContext(
             owner: owner, now: time, seed: seed, entropy: entropy, digest: digest)
         (next.rows, next.reopened) = (rows, reopened)
+        (next.creditDoubts, next.lostCharges) = (creditDoubts, lostCharges)
         next.clusterVersion = clusterVersion
         return next
     }

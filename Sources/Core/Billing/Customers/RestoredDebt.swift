@@ -43,6 +43,12 @@ struct RestoredDebt {
             let elsewhere = tally.collected + max(0, balance.amount(in: invoice.currency))
             let new = max(0, tally.added - elsewhere)
             balance.carry(min(due - paid, debt, new), from: invoice, as: .unappliedFromInvoice)
+            // The original has used a credit that `RestoredCredit` has left in the balance.
+            let left = -max(
+                invoice.finalization?.endingBalance ?? 0, balance.amount(in: invoice.currency))
+            balance.carry(
+                min(due - paid, max(0, left)), from: invoice, as: .appliedToInvoice,
+                key: "kept credit")
         } else if case let excess = paid - max(due, invoice.total), excess > 0 {
             tally.excess = min(tally.excess + excess, Self.sumMax)
         } else if byOwnAttempt, debt > 0, isRecent(tally),

@@ -38,10 +38,12 @@ struct Collecting {
             guard work.reaches(time, until: until) else { return }
             guard !work.precedesReopening(time) else { return try stop(invoice) }
             if try Timers(work: work).isHeldBack(invoice) { break }
+            if try RestoredCredit(work: work).delays(invoice) { return }
+            let finalizing = Finalizing(work: work, cause: .timer)
             if let pause = subscription?.collectionPause, invoice.reason != .manual {
-                try Finalizing(work: work).finalize(&invoice, under: pause)
+                try finalizing.finalize(&invoice, under: pause)
             } else {
-                try Finalizing(work: work).finalize(&invoice)
+                try finalizing.finalize(&invoice)
                 schedule(&invoice, at: work.now)
             }
         case .scheduled(let time):

@@ -4,7 +4,14 @@ import Records
 
 /// Fixes a draft's lines, applies the customer's balance, and gives the invoice its one payment.
 struct Finalizing {
+    enum Cause {
+        /// With the method that it names in place of the defaults.
+        case request(paying: PaymentMethodID?)
+        case timer
+    }
+
     let work: BillingWork
+    var cause = Cause.request(paying: nil)
 
     /// The invoice is then open without a collection, or paid if nothing is due.
     /// - Parameter paidBy: a payment that exists already, and whose amount is then the amount due.
@@ -52,12 +59,14 @@ struct Finalizing {
             }
         }
         Drafting(work: work).refresh(&invoice)
+        let kept =
+            paidBy == nil ? try RestoredCredit(work: work, cause: cause).keep(from: &invoice) : 0
         Discounts(work: work).useUpCustomers(by: invoice)
         try ReturnedDebit(work: work).grantCredits(of: &invoice)
         if paidBy == nil { RestoredDebt(work: work).net(at: invoice) }
         let (balance, currency) = (CustomerBalance(work: work), invoice.currency)
         let starting = balance.amount(in: currency)
-        let owed = invoice.total + starting
+        let owed = invoice.total + starting + kept
         let due = paidBy?.amount ?? currency.payable(owed)
         let reason: CustomerTransaction.Reason =
             if owed > currency.chargeMaximum {
@@ -71,7 +80,7 @@ struct Finalizing {
         invoice.finalization = Invoice.Finalization(
             at: work.now, numberPrefix: try work.settings().numberPrefix ?? work.ids.numberPrefix,
             secret: work.ids.secret(of: invoice.id.stem, entropy: work.context.entropy),
-            startingBalance: starting, endingBalance: owed - due, amountDue: due)
+            startingBalance: starting, endingBalance: owed - kept - due, amountDue: due)
         invoice.finalization?.payment = due > 0 ? paidBy?.id : nil
         (invoice.status, invoice.collection) = (.open, .none)
         work.tell(.invoiceFinalized, invoice.id.row)

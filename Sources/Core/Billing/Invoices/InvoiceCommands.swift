@@ -154,11 +154,13 @@ struct InvoiceCommands {
         work.put(invoice)
     }
 
-    private func finalize(_ invoice: inout Invoice) throws(BillingStop) {
+    private func finalize(
+        _ invoice: inout Invoice, paying method: PaymentMethodID? = nil
+    ) throws(BillingStop) {
         try requireCustomer()
         let planned = Timers.nextStep(of: invoice) ?? work.now.adding(hours: 1)
         if work.billing.currency == nil { try CustomerBalance(work: work).use(invoice.currency) }
-        try Finalizing(work: work).finalize(&invoice)
+        try Finalizing(work: work, cause: .request(paying: method)).finalize(&invoice)
         Collecting(work: work).schedule(&invoice, at: max(planned, work.now))
     }
 
@@ -166,7 +168,7 @@ struct InvoiceCommands {
     func pay(_ id: InvoiceID, _ attempt: InvoiceAttempt?) throws(BillingStop) {
         var invoice = try open(id)
         if invoice.status == .draft {
-            try finalize(&invoice)
+            try finalize(&invoice, paying: attempt?.method)
             guard invoice.status == .open else { return }
         }
         guard invoice.paidAt == nil else { throw .invalid("Invoice is already paid") }

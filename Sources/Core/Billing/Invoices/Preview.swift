@@ -45,7 +45,7 @@ struct Preview {
                     .missing, "No upcoming invoices for customer: \(work.customerID)",
                     code: "invoice_upcoming_none"))
         }
-        if draft.status == .draft { try ReturnedDebit(work: work).grantCredits(of: &draft) }
+        if draft.status == .draft { try Self.applyCredits(to: &draft, in: work) }
         draft.reason = .upcoming
         return draft
     }
@@ -64,9 +64,18 @@ struct Preview {
         guard var draft = try work.invoice(id), draft.period.end == found.period.end,
             draft.status == .draft
         else { return nil }
-        try ReturnedDebit(work: work).grantCredits(of: &draft)
+        try applyCredits(to: &draft, in: work)
         draft.reason = .upcoming
         return draft
+    }
+
+    /// As its finalization would.
+    private static func applyCredits(
+        to draft: inout Invoice, in work: BillingWork
+    ) throws(BillingStop) {
+        let kept = try RestoredCredit(work: work).keep(from: &draft)
+        draft.draftBalance += kept
+        try ReturnedDebit(work: work).grantCredits(of: &draft)
     }
 
     /// Opens the customer. Without items or a named subscription, the one that renews first counts.

@@ -97,9 +97,10 @@ extension BillingRefusal {
     public static var restoreUnconfirmed: BillingRefusal {
         BillingRefusal(
             .invalid,
-            "This includes a balance or an invoice item that may have been paid before the gateway "
-                + "was restored. If it was, void this invoice and correct the customer's balance. "
-                + "Then confirm the notice in /v1/restore_notices, and send a new request.",
+            "This includes a balance or an invoice item that may have been paid or used before "
+                + "the gateway was restored. If it was, correct the customer's balance, and void "
+                + "this invoice if it is open. Then confirm the notice in /v1/restore_notices, and "
+                + "try again.",
             code: "restore_unconfirmed")
     }
 }

@@ -1,3 +1,4 @@
+import Billing
 import Clearing
 import Cluster
 import Environment
@@ -7,6 +8,7 @@ import Primitives
 import Records
 import Topology
 import Treasury
+import Vault
 
 /// Keeps a restored shard from charging an invoice that its original may have collected: asks
 /// `RepeatRule`, and times its waits.
@@ -80,14 +82,43 @@ actor RestoreGuard: LoopActor {
         return await refusesDebts(of: invoice.owner, in: invoice.currency, doubt)
     }
 
-    /// The same for a page that adds its customer's debt to a new subscription.
+    /// The same for a page that adds its customer's debt or credit to a new subscription.
     func refusesRequest(for quote: SubscriptionQuote, of session: CheckoutSession) async -> Bool {
+        if await CreditDoubts(shard: shard).areTaken(by: quote, of: session) { return true }
         guard quote.due > quote.total, let customer = session.terms.customer,
             let currency = session.terms.currency,
             let doubt = shard.window.newest(isLive: session.owner.isLive),
             await isOld(customer, doubt)
         else { return false }
         return await refusesDebts(of: session.owner, in: currency, doubt)
+    }
+
+    /// For a draft with all its customer's credits, as the original would have finalized it.
+    func lostCharge(of draft: Invoice, paying method: PaymentMethodID?) async -> LostCharge {
+        let owner = draft.owner
+        guard let doubt = shard.window.newest(isLive: owner.isLive) else {
+            return .excluded(waits: false)
+        }
+        let isNew = draft.age(at: doubt) == .new
+        // Taken before the reads, as records close their window after their last adoption.
+        let others = isNew ? .send : await ruling(onDebtsOf: owner, in: draft.currency, doubt)
+        let id = BillingIDs(of: owner) { sha256Digest(of: $0) }.payment(of: draft.id)
+        if let named = await shard.replica.payment(id) {
+            return .found(amount: named.terms.amount.minorUnits)
+        }
+        if !isNew, draft.amountDue > 0, let method, let card = await shard.replica.method(method),
+            case .claim = await ruling(on: draft, draft.futurePayment(id), card, doubt)
+        {
+            return .found(amount: draft.amountDue)
+        }
+        // Its attempt would wait anyway, and a confirmation meanwhile gives the payer its credit.
+        let waits = await RenewalWaitService.effect(on: draft, in: shard) == .wait
+        // A split may have taken the rows away.
+        if shard.hasEnded { return .possible(waits: true) }
+        if others == .send { return .excluded(waits: waits) }
+        let end = doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
+        let awaitsRecords = others == .wait && shard.clock.now(isLive: owner.isLive) < end
+        return .possible(waits: waits || awaitsRecords)
     }
 
     /// Only the merchant has seen the lost invoices, and its confirmation says that it has
@@ -222,6 +253,18 @@ extension Invoice {
     /// The time from which any cluster may have collected it. A copy drafts a renewal late.
     fileprivate var earliestCharge: Timestamp {
         reason == .cycle ? min(created, period.end) : created
+    }
+
+    /// A draft's payment, as far as lost charges are compared with it.
+    fileprivate func futurePayment(_ id: PaymentID) -> Payment {
+        let terms = PaymentTerms(
+            amount: Money(minorUnits: amountDue, currency: currency), capture: .automatic,
+            description: nil, receiptEmail: nil, statementDescriptor: nil,
+            statementDescriptorSuffix: nil, metadata: [], details: TermsDetails(customer: customer))
+        return Payment(
+            PaymentCreated(
+                id: id, merchant: owner.merchant, isLive: owner.isLive, at: created, terms: terms,
+                clientSecret: "", method: nil))
     }
 
     /// Whether the original may have had it.

@@ -29,7 +29,7 @@ function Banner({ of, onDone }: { of: RestoreNotice; onDone: () => void }): JSX.
       The gateway was restored from a backup. Changes from {formatFullTime(lost_period.start)} to
       {" "}{formatFullTime(lost_period.end)} may be lost. Compare them with your own records, and
       repeat lost cancellations. If a lost invoice included a debt or a credit, correct its
-      customer’s balance.
+      customer’s balance. Earlier credits stay unused until you confirm.
       {settings_as_of < lost_period.start
         && ` Products, prices and fraud rules are as of ${formatFullTime(settings_as_of)}.`}
       {renewals_resume_at !== null
