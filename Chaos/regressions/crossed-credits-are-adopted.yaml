@@ -1,17 +1,12 @@
-about: Payers pay twice before a restore, and the original returns the credit that pays in the copy.
-expect: The other credit stays, and its break tells the operator that it may be the shop's.
+about: Payers pay twice before a restore. The original returns either credit, and the shop refunds parts.
+expect: In the copy the other credit pays, whatever their order in the records.
 seed: 3
-cluster:
-  nodes: [eu/a]
-  acquirers: [adyen]
-  shards: 1
+cluster: {nodes: [eu/a], shards: 1, acquirers: [pix]}
 load:
   rate: 0/s
-  duration: 5s
+  duration: 9s
   webhooks: false
   workloads:
-    - {kind: methods, method: ideal, payers: twice, size: 2}
+    - {kind: methods, payers: twice, size: 2}
 steps:
-  - {fault: restore, by: 3s, at: 0s}
-  - {fault: day-end, by: 1d, at: 2s}
-cases: [crossed_credit_kept]
+  - {fault: restore, by: 4s, at: 0s}

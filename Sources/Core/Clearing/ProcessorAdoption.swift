@@ -33,11 +33,13 @@ public struct ProcessorRecord: Hashable, Sendable {
             || sequence < next && lines.allSatisfy { ($0.reference?.sequence ?? 0) < next }
     }
 
-    /// Of several credits the first has paid, unless it had a wrong amount and has gone back.
+    /// Of several credits one has paid that has not gone back whole. A partial refund proves it,
+    /// as a surplus has none. Their order tells nothing: notices may have had another.
     fileprivate var capture: BookLine? {
         let captures = lines.filter { $0.kind == .capture }
-        let kept = captures.first { !isReturned($0) } ?? captures.first
-        return captures.first { $0.gross == kept?.gross }
+        let kept = captures.filter { !isReturned($0) }
+        let refunded = lines.filter { $0.kind == .refund }.map(\.attemptID)
+        return kept.first { refunded.contains($0.attemptID) } ?? kept.first ?? captures.first
     }
 
     private func isReturned(_ credit: BookLine) -> Bool {
@@ -106,11 +108,15 @@ public struct ProcessorRecord: Hashable, Sendable {
             }),
             attempt.isRegional || attempt.number == payment.attempts.count - 1
         else { throw ClearingError("another payment has this reference") }
+        var paying = capture
+        if let paid = attempt.creditID, paid != paying?.attemptID {
+            paying = lines.first { $0.credit?.id == paid } ?? paying
+        }
         /// False for a line that is about neither a payer's credit nor a surplus.
         func adoptAsPayers(_ line: BookLine) throws(ClearingError) -> Bool {
             let paid = payment.attempts[attempt.number].creditID
             if let credit = line.credit {
-                let isFurther = line.attemptID != capture?.attemptID && paid != nil
+                let isFurther = line.attemptID != paying?.attemptID && paid != nil
                 guard attempt.isRegional || isFurther else { return false }
                 try decide(.payer(.received(attempt: attempt.number, [credit])))
                 return true
@@ -118,6 +124,8 @@ public struct ProcessorRecord: Hashable, Sendable {
             guard let named = line.reference?.sequence, named != sequence,
                 let surplus = payment.surpluses.first(where: { $0.credit.id == line.attemptID })
             else { return false }
+            // The shop's refund of a credit that paid in the original becomes a break of its batch.
+            guard line.gross.units == -surplus.credit.amount else { return true }
             let known = surplus.refunds.firstIndex { $0.sequence == named }
             if known == nil {
                 let trace = AcquirerTrace(
@@ -129,7 +137,6 @@ public struct ProcessorRecord: Hashable, Sendable {
             try decide(surplus.command(.returned(refund: known ?? surplus.refunds.count)))
             return true
         }
-        let paying = capture
         let ordered = lines.filter { $0 == paying } + lines.filter { $0 != paying }
         for line in ordered.sorted(by: { order(of: $0) < order(of: $1) }) {
             if try adoptAsPayers(line) { continue }

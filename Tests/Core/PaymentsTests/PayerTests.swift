@@ -234,13 +234,15 @@ import Testing
     }
 
     @Test(
-        "a restored or lost payment adopts a surplus and its refund once", arguments: [true, false])
-    func adoption(isLost: Bool) throws {
+        "a restored or lost payment adopts a surplus and its refund once",
+        arguments: [true, false], [true, false])
+    func adoption(isLost: Bool, isSurplusFirst: Bool) throws {
         let walk = paidTwice
-        let lines = [
+        var lines = [
             walk.line(.capture, first), walk.line(.capture, second),
             walk.line(.refund, second, of: walk.payment.surpluses[0].refunds[0]),
         ]
+        if isSurplusFirst { lines.swapAt(0, 1) }
         let record = ProcessorRecord.all(in: lines, of: BookSource(link: "link0", merchant: nil))[0]
         let context = PayerWalk(.wechatPay).context
         let owner = MerchantMode(merchant: walk.payment.merchant, isLive: false)
@@ -252,5 +254,22 @@ import Testing
         #expect(adopted.amountReceived == 1000 && adopted.refunds.isEmpty)
         #expect(adopted.surpluses.map(\.state) == [.returned])
         #expect(try record.events(adopting: adopted, in: context).events == [])
+    }
+
+    @Test("a lost partial refund tells the credit that paid, and returns no surplus")
+    func partialRefund() throws {
+        var walk = waiting()
+        let lost = AcquirerTrace(link: "link0", shard: 0, sequence: 777, transmittedAt: walk.now)
+        let part = PayerCredit(id: second.id, amount: 200, currency: "eur")
+        let lines = [
+            walk.line(.capture, first), walk.line(.capture, second),
+            walk.line(.refund, part, of: lost),
+        ]
+        let record = ProcessorRecord.all(in: lines, of: BookSource(link: "link0", merchant: nil))[0]
+        let adopted = try record.events(adopting: walk.payment, in: walk.context).payment
+        #expect(adopted.amountRefunded == 200 && adopted.surpluses.map(\.credit) == [first])
+        walk.hear(.received(first))
+        let crossed = try record.events(adopting: walk.payment, in: walk.context).payment
+        #expect(crossed.surpluses.map(\.state) == [.owed])
     }
 }

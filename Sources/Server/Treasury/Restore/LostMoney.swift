@@ -70,6 +70,12 @@ struct LostMoney {
     /// Adopts the unknown payments of a processor's lines.
     func adoptUnknown(in lines: [BookLine], of source: BookSource) async throws(LineFault) {
         let captures = lines.filter { $0.kind == .capture }
+        // Only their refunds tell which of several credits has paid.
+        let refunds = lines.filter { $0.kind == .refund }
+        let paidTwice = ProcessorRecord.all(in: captures + refunds, of: source).filter {
+            Set($0.lines.compactMap(\.credit?.id)).count > 1
+        }
+        guard await adopt(listed: paidTwice) else { throw .tooEarly }
         for record in ProcessorRecord.all(in: captures, of: source) {
             try await adoptUnknown(record)
         }

@@ -37,6 +37,8 @@ struct PaymentComparison {
         case unprovenClose = "close_unproven"
         /// A surplus's refund has come back, or the processor has refunded a part by itself.
         case refusedSurplus = "surplus_refused"
+        /// The shop has refunded a part of the credit that paid in the original, and not here.
+        case crossedRefund = "refund_of_a_crossed_credit"
         /// A bank's statement with a debit's return has overtaken the one with its credit.
         case returnedFirst = "debit_returned_first"
         /// A processor has not decided a dispute in months, or the notice of its loss is lost.
@@ -127,6 +129,15 @@ struct PaymentComparison {
         }
     }
 
+    var hasCrossedRefund: Bool {
+        let credits = payment.surpluses.map(\.credit.id)
+        return precedesOpening
+            && theirs.contains { one in
+                credits.contains(one.id)
+                    && one.lines.contains { $0.kind == .refund && $0.amount < one.captured }
+            }
+    }
+
     var causes: [Cause] {
         // A host does nothing unasked, and takes every advice in the end.
         guard !processors.isEmpty || isRestored else { return [] }
@@ -154,6 +165,7 @@ struct PaymentComparison {
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
             (.undecided, isUndecided), (.untoldCase, hasUntoldCase),
+            (.crossedRefund, hasCrossedRefund),
             (
                 .numberlessRefund,
                 precedesOpening && payment.refunds.count == PartID.countMax

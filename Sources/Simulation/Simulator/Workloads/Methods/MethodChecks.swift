@@ -35,7 +35,7 @@ struct MethodChecks {
         let ids = Set(payments.map { "\($0.id)" })
         found += orders.filter { !$0.isLost }.compactMap(\.id).filter { !ids.contains($0) }
             .map { "P1 \($0) is lost" }
-        for one in compared {
+        for one in compared where !one.hasCrossedRefund {
             let payment = one.payment
             if let fault = payment.attempts.lazy.compactMap({ fault($0, payment) }).first {
                 found.append("P2 \(payment.id): \(fault); \(one.story)")

@@ -135,7 +135,7 @@ final class MethodWorkload: Workload {
     func attend(_ books: Books) throws -> [String] {
         let checks = MethodChecks(books, shop)
         // By the payers' requests, as an adopted payment knows neither its method nor its order.
-        for one in books.compared where one.payment.merchant == merchant {
+        for one in books.compared where one.payment.merchant == merchant && !one.hasCrossedRefund {
             let requests = one.theirs.flatMap(\.lines).filter { $0.kind == .request }
             guard requests.contains(where: { shop.kind(of: $0.amount) != nil }) else { continue }
             try retrySurpluses(of: one)
@@ -215,7 +215,7 @@ final class MethodWorkload: Workload {
         let checks = MethodChecks(books, shop)
         cases += checks.cases
         var found: [String] = []
-        for one in checks.compared {
+        for one in checks.compared where !one.hasCrossedRefund {
             for open in one.breaks {
                 if open.kind == .unproven, one.processors.contains(where: { $0.kind == .adyen }) {
                     // Adyen cannot be asked about a debit whose answer is lost.
