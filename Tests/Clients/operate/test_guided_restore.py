@@ -135,6 +135,7 @@ def test_it_goes_on_after_a_kill_within_each_step(disaster: Disaster) -> None:
         [node / "data/restoring/state.sqlite", node / "data/state.sqlite"],
     ):
         disaster.kill_when(lambda signs=signs: any(it.exists() for it in signs))
+    assert not (copy / "env").exists()
     disaster.kill_when((copy / "env").exists)
     # The opening's first write to the archive fences the original.
     archive = original.site.backups
