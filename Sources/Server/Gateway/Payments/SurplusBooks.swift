@@ -77,8 +77,8 @@ package struct SurplusBreaks {
                 if code == "crossed" {
                     detail =
                         "\(credit) is kept, as the other credit has gone back. Return it only if "
-                        + "the shop ordered that refund; otherwise pay the shop, and return it "
-                        + "with --by-hand"
+                        + "the shop ordered that refund; otherwise pay the shop, and run "
+                        + "sunny settlement return \(id) --by-hand"
                 }
                 let found = ClearingBreak(
                     id: id, kind: .state, source: event.link, subject: "\(payment.id)",
