@@ -42,7 +42,7 @@ def repeating(demo: Demo, count: int) -> Iterator[str]:
 
     class Repeater(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            path = self.path
+            path = re.sub(r"now=\d+&", "", self.path)
             if found := LINES.fullmatch(path):
                 asked[path] += 1
                 if asked[path] >= count:

@@ -2,18 +2,34 @@ package import Accounting
 import ConfigText
 import FoundationEssentials
 package import Node
-import Primitives
+package import Primitives
 
-/// `/admin/postings?ask=HEX`: a portion of a shard's books, for a `BooksReader`.
+/// `/admin/postings?now=MILLISECONDS&ask=HEX`: a portion of a shard's books, for a `BooksReader`.
 package struct PostingsPage: Codable, Sendable {
     private var content: Data?
     private var silentShard: UInt32?
     private var isOldVersion = false
+    /// The cluster's time, where it would close live days that have not ended for the reader.
+    package private(set) var timeAhead: String?
+
+    /// Lets a report at midnight pass, although the reader's clock is a little slow.
+    private static let toleranceMilliseconds: Int64 = 300_000
 
     package init(_ node: Node, _ parameters: [String: String]) async {
         guard let bytes = Hexadecimal.bytes(parameters["ask"] ?? ""),
             let ask = try? PostingAsk(encoded: bytes)
         else { return }
+        // A closing lasts, so it needs a second clock. Test mode is ahead by design.
+        if ask.isLive, case .close(let end) = ask.part {
+            guard let theirs = Int64(parameters["now"] ?? "") else { return }
+            let now = await node.now
+            if min(end, CivilDay(now)).start.advanced(byMilliseconds: -Self.toleranceMilliseconds)
+                .milliseconds > theirs
+            {
+                timeAhead = "\(now)"
+                return
+            }
+        }
         switch await NodeBooks(node).answer(ask) {
         case .success(let answer): content = Data(answer.encoded)
         case .failure(.silent(let group)): silentShard = group.rawValue
@@ -21,8 +37,8 @@ package struct PostingsPage: Codable, Sendable {
         }
     }
 
-    package static func name(for ask: PostingAsk) -> String {
-        "postings?ask=" + Hexadecimal.text(ask.encoded)
+    package static func name(for ask: PostingAsk, at now: Timestamp) -> String {
+        "postings?now=\(now.milliseconds)&ask=" + Hexadecimal.text(ask.encoded)
     }
 
     package func answer() throws(BooksFailure) -> PostingAnswer {

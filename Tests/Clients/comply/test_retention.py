@@ -84,6 +84,8 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
     month = ["--month", f"{day:%Y-%m}", "--mode", "test"]
     books = must("books", "balance", *month, *asked)
     assert books["has_ended"] and books["rows"]
+    journal = ["books", "journal", *month, "--into", site.folder / "journal.csv"]
+    written = must(*journal, *asked)
     keep(cluster, "payments", 540)
     assert 'sunny_retention_objects_total{outcome="removed"} 5' in cluster.read("/metrics")
 
@@ -99,8 +101,7 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
         assert funds(it) == starting_balance(it) == balance
         assert must(*it.reconcile)["flows"] == flows
         assert must("books", "balance", *month, *it.asked) == books
-        journal = ["books", "journal", *month, "--into", site.folder / "journal.csv", *it.asked]
-        assert "retention has removed" in refused(USAGE, *journal)
+        assert must(*journal, *it.asked) == written, "the hold keeps the journal"
 
     check(cluster)
     form = ["1099-k", 2024, "--test", "--into", site.folder / "forms.csv", *asked]
@@ -120,6 +121,11 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
     assert (hold["subject"], hold["matter"], hold["placed_by"]) == (held.id, "case-2", "anna")
     assert swept(*copy.asked)["periods"][0]["days"] == 541
     check(copy)
+
+    must(*HOLDS, "release", held.id, "--matter", "case-2", *copy.asked)
+    swept(*copy.asked)
+    assert "retention has removed" in refused(USAGE, *journal, *copy.asked)
+    assert must("books", "balance", *month, *copy.asked) == books
 
 
 @pytest.mark.long

@@ -1,8 +1,10 @@
-"""The provider's books through a split, a restore, and a shard that does not answer."""
+"""The provider's books through a split, a restore, a wrong clock, and a shard that does not answer."""
 
-from datetime import UTC, datetime
+import subprocess
+from datetime import UTC, datetime, timedelta
 
 import pytest
+from support.demo import Demo, binary
 from support.site import Site, SiteCluster, must, refused
 from support.splits import client, movable_merchant
 from support.waiting import eventually
@@ -39,3 +41,17 @@ def test_an_ended_period_outlasts_a_split_and_a_restore(site: Site) -> None:
     assert must("books", "balance", *period, *copy.asked) == books
     must(*journal, *copy.asked)
     assert file.read_bytes() == written
+
+
+@pytest.mark.long
+def test_a_cluster_that_is_ahead_of_the_command_closes_no_live_day(demo: Demo) -> None:
+    def report(days_ago: int) -> subprocess.CompletedProcess[str]:
+        last = datetime.now(UTC).date() - timedelta(days=days_ago)
+        command = f"books balance --mode live --from 2020-01-01 --through {last}".split()
+        slow = ["faketime", "-m", "--exclude-monotonic", "-f", "-3d", binary()]
+        command += ["--admin", demo.node["admin"]]
+        return subprocess.run(slow + command, capture_output=True, text=True, timeout=60)
+
+    early = report(1)
+    assert early.returncode == 75 and "correct the wrong clock" in early.stderr
+    assert "final." in report(5).stdout

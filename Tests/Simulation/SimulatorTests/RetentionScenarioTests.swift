@@ -14,7 +14,8 @@ import Testing
         let (before, held, after) = (verdict.rows[0], verdict.rows[1], verdict.rows[2])
         #expect(before[RowKind.payment.rawValue] ?? 0 > size * 4)
         #expect(before[RecordKind.payout.rawValue] ?? 0 > 0)
-        #expect(before[RowKind.postingPage.rawValue] ?? 0 > 0)
+        let pageCount = try #require(before[RowKind.postingPage.rawValue])
+        #expect(held[RowKind.postingPage.rawValue] ?? 0 >= pageCount, "a hold keeps the journal")
         #expect(held[RowKind.payment.rawValue] == 1 && held[RecordKind.method.rawValue] == 1)
 
         // These count merchants, currencies, links and files.

@@ -46,8 +46,16 @@ package struct BooksSource {
             while true {
                 switch try reader.next() {
                 case .ask(let ask):
-                    guard let found = try page(PostingsPage.name(for: ask)) else {
+                    let now = CivilClock.now
+                    guard let found = try page(PostingsPage.name(for: ask, at: now)) else {
                         throw BooksFailure.unreadable
+                    }
+                    if let time = found.timeAhead {
+                        throw CommandFailure(
+                            .tryAgain,
+                            "the cluster's time is \(time), and this machine's is \(now), so the "
+                                + "report could close days that have not ended",
+                            remedy: "correct the wrong clock, or name an earlier period")
                     }
                     try reader.take(found.answer())
                 case .opening(let balances): try opening(balances)

@@ -62,12 +62,29 @@ actor RetentionPass: LoopActor {
 
     private func expirePostings() async -> Bool {
         guard let cutoff = judge.cutoff(of: .payments) else { return true }
+        /// A journal needs the lines of all shards, so a hold in any keeps them. So does a silent
+        /// shard, until the next pass.
+        func isHeld() async -> Bool {
+            for other in shard.place.directory.routed {
+                let deadline = loop.now + GatewayRouter.askPatience
+                let status = await other.ask(RetentionAsk.status, deadline: deadline)
+                if status?.holds.isEmpty != true { return true }
+            }
+            return false
+        }
         for isLive in [true, false] {
             let end = cutoff.advanced(byMilliseconds: isLive ? 0 : judge.testLead)
             let keeper = PostingKeeper(shard, isLive: isLive)
-            while await !keeper.expire(before: end, while: { await isLawful() && !isOver }) {
+            // The shards are asked only when lines are due, and again during a long removal.
+            var isDone = await keeper.expire(before: end) { false }
+            while !isDone {
                 guard !isOver, await isLawful() else { return false }
-                await loop.sleep(for: .seconds(1))
+                if await isHeld() { return true }
+                let until = loop.now + .seconds(5)
+                isDone = await keeper.expire(before: end) {
+                    await isLawful() && !isOver && loop.now < until
+                }
+                if !isDone { await loop.sleep(for: .seconds(1)) }
             }
         }
         return true

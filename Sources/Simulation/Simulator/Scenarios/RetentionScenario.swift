@@ -59,6 +59,8 @@ public struct RetentionScenario {
         try ageUnderFaults()
         verdict.rows.append(try rows())
         try order(.release(held, matter: "case"))
+        // The other shards remove their journal with their next pass.
+        try order(.set(jurisdiction: "eu", .payments, days: DataKind.disputeDayCount))
         verdict.rows.append(try rows())
         if try funds() != balance
             || GatewaySnapshot.read(gateway).booksTotals.contains(where: { $0 != 0 })
