@@ -73,7 +73,17 @@ actor DeadlineWatch: LoopActor {
         guard inquiries[link]?.isOpen == true else { return false }
         guard let balances else { return true }
         inquiries[link]?.take(balances)
-        answered.insert(links.contains { $0.name == link && $0.isLive })
+        let isLive = links.contains { $0.name == link && $0.isLive }
+        // A later leader cannot ask for a balance that has become positive meanwhile.
+        let day = CivilDay(shard.clock.now(isLive: isLive))
+        let rows = balances.map { balance -> MoneyRow in
+            let label = "\(day.number) \(balance.since.milliseconds)"
+            return .inbox(.mark(source: link, key: "unpaid:\(balance.currency)", label: label))
+        }
+        if !rows.isEmpty {
+            loop.spawn { [shard] in _ = await shard.proposeCertainly([.stored(rows)]) }
+        }
+        answered.insert(isLive)
         shard.services.wake()
         return false
     }
@@ -271,6 +281,25 @@ actor DeadlineWatch: LoopActor {
         guard watchesAll || shard.options.sources.contains(where: { $0.mapping != nil }) else {
             return
         }
+        /// Replays the answers that earlier leaders have stored.
+        func storedInquiry(of link: String) async -> UnpaidInquiry {
+            var answers: [Int64: [UnpaidBalance]] = [:]
+            for currency in Currency.all {
+                let id = InboxRow.id("unpaid:\(currency.code)", of: link)
+                guard case .mark(_, _, let label)? = await replica.inboxRow(id) else { continue }
+                let numbers = label.split(separator: " ").compactMap { Int64($0) }
+                guard numbers.count == 2 else { continue }
+                let since = Timestamp(milliseconds: numbers[1])
+                answers[numbers[0], default: []].append(
+                    UnpaidBalance(currency: currency.code, since: since))
+            }
+            var inquiry = UnpaidInquiry()
+            for (day, balances) in answers.sorted(by: { $0.key < $1.key }) {
+                _ = inquiry.isReady(on: .epoch.advanced(by: day), isLive: isLive, at: loop.now)
+                inquiry.take(balances)
+            }
+            return inquiry
+        }
         var (last, late) = (String?.none, Set<String>())
         var counts: [String: Int] = [:]
         for found in await replica.openBreaks() where found.id.hasPrefix("txn_") {
@@ -287,6 +316,7 @@ actor DeadlineWatch: LoopActor {
                 else { continue }
                 var isExplained = false
                 if needsPositiveBalance(name) {
+                    if inquiries[name] == nil { inquiries[name] = await storedInquiry(of: name) }
                     guard
                         inquiries[name, default: UnpaidInquiry()].isReady(
                             on: CivilDay(now), isLive: isLive, at: loop.now)

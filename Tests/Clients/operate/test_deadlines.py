@@ -151,12 +151,22 @@ def test_money_in_a_balance_that_is_not_positive_is_not_missing(tmp_path: Path) 
         eventually(lambda: shop.v1.refunds.retrieve(refund.id).status == "failed")
         shop.v1.refunds.create({"payment_intent": dollars.id})
         sale = shop.pay(1000)
-        skip_time(demo, "15d")
+        skip_time(demo, "2d")
+        later = shop.pay(1100)
+        skip_time(demo, "13d")
         [found] = eventually(lambda: breaks(demo))
         assert (found["kind"], found["subject"]) == ("late", sale.id)
         assert "its balance is not positive" in found["detail"]
 
+        # A new leader finds the dollars positive, and still gives their payout its days.
         shop.pay(20_000)
+        demo.tell("demo", "restart", demo.names[0])
+        skip_time(demo, "2d")
+        [second] = eventually(
+            lambda: [it for it in breaks(demo) if it["id"] != found["id"]], within=90
+        )
+        assert (second["kind"], second["subject"]) == ("late", later.id)
+
         theirs.control("settle")
         eventually(lambda: breaks(demo) == [])
-        assert len(breaks(demo, "--all")) == 1
+        assert len(breaks(demo, "--all")) == 2
