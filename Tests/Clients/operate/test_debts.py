@@ -65,7 +65,8 @@ def test_an_open_dispute_of_a_converted_payment_is_not_written_off(own_demo: Dem
     operate(
         own_demo, "merchants", "update", "--merchant", shop.id, "--settlement-currencies", "eur"
     )
-    shop.disputed(100_000)
+    [withdrawal] = shop.disputed(100_000).balance_transactions
+    assert held_back(shop) == {"open_disputes": -withdrawal.amount}
     debt = -sum(shop.balance("eur"))
     booking = ["--merchant", shop.id, "--amount", debt, "--currency", "eur", "--note", "gone"]
     assert "disputes are decided" in refused(

@@ -31,7 +31,30 @@ extension ShardGateway {
     }
 
     nonisolated func heldFunds(of owner: MerchantMode) async -> [HeldFunds] {
-        let rule = await withFunds(payoutRule(of: owner))
+        var rule = await withFunds(payoutRule(of: owner))
+        // The hold of a converted payment's dispute is in its link's books. Each view of a balance
+        // asks, so only the newest disputes are read, and only where payments are converted.
+        if await replica.account(owner.merchant)?.settings.settlement != nil {
+            let query = AggregateQuery(
+                group: group, kind: .disputePlace, owner: owner.listText, limit: 1000)
+            var places: [PaymentIndexEntry] = []
+            for case .place(let place) in await replica.list(query) { places.append(place) }
+            await replica.prefetch(places.map { .payment($0.payment, in: group) })
+            for place in places {
+                guard let payment = await replica.payment(place.payment),
+                    let currency = payment.conversion?.currency, !payment.isPaidToMerchant,
+                    payment.disputes[place.number].status.isOpen,
+                    let own = rule.funds.firstIndex(where: { $0.currency == currency })
+                else { continue }
+                for entry in payment.settlementLedger where entry.cause.dispute == place.number {
+                    var postings = LedgerPostings()
+                    postings.append(.conversion, debit: -entry.merchantGross)
+                    postings.append(.disputeHold, debit: entry.merchantGross)
+                    let hold = LedgerEntry(.batchLine, .direct, at: entry.at, postings)
+                    rule.funds[own].books.post(hold) { $0 == .disputeHold }
+                }
+            }
+        }
         guard rule.stop != nil || !rule.debts.isEmpty else { return rule.held(beside: []) }
         // While payouts wait, no new ones are made, so they are the newest.
         let query = AggregateQuery(group: group, kind: .payout, owner: owner.listText, limit: 1000)
