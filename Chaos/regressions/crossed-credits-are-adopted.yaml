@@ -1,4 +1,4 @@
-about: Payers pay twice before a restore. The original returns either credit, and the shop refunds parts.
+about: Payers pay twice before a restore. One credit goes back, and the shop refunds parts.
 expect: In the copy the other credit pays, whatever their order in the records.
 seed: 3
 cluster: {nodes: [eu/a], shards: 1, acquirers: [pix]}

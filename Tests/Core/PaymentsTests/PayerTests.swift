@@ -253,6 +253,7 @@ import Testing
         let adopted = try record.events(adopting: restored, in: context).payment
         #expect(adopted.amountReceived == 1000 && adopted.refunds.isEmpty)
         #expect(adopted.surpluses.map(\.state) == [.returned])
+        #expect(adopted.breakOfCrossedCredits(at: walk.now)?.detail.hasSuffix("again") == true)
         #expect(try record.events(adopting: adopted, in: context).events == [])
     }
 

@@ -48,14 +48,19 @@ extension Payment {
         return surpluses.first { $0.reason == .second && $0.isHeld }
     }
 
-    /// Tells the operator of a restored shard how to decide on that credit.
+    /// Tells the operator of a restored shard how to decide on that credit. A surplus that has gone
+    /// back may likewise have been the refund of the shop.
     public func breakOfCrossedCredits(at now: Timestamp) -> ClearingBreak? {
-        guard let second = crossedCredit else { return nil }
+        let returned = surpluses.first { $0.reason == .second && $0.state == .returned }
+        guard let second = crossedCredit ?? (refunds.isEmpty ? returned : nil) else { return nil }
+        let remedy =
+            second.state == .returned
+            ? "if \(merchant) has ordered that refund, have it refund the payment again"
+            : "unless \(merchant) has ordered that refund, surplus \(second.number) is due to it, "
+                + "not to the payer"
         return ClearingBreak(
             id: "\(id):crossed", kind: .unproven, source: attempts[second.attempt].trace.link,
             subject: "\(id)",
-            detail: "it was paid twice, and one credit has gone back: unless \(merchant) has "
-                + "ordered that refund, surplus \(second.number) is due to it, not to the payer",
-            since: now)
+            detail: "it was paid twice, and one credit has gone back: " + remedy, since: now)
     }
 }

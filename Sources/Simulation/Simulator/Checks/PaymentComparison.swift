@@ -131,7 +131,7 @@ struct PaymentComparison {
 
     var hasCrossedRefund: Bool {
         let credits = payment.surpluses.map(\.credit.id)
-        return precedesOpening
+        return precedesOpening && breaks.contains { $0.kind == .amount }
             && theirs.contains { one in
                 credits.contains(one.id)
                     && one.lines.contains { $0.kind == .refund && $0.amount < one.captured }
