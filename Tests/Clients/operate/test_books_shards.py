@@ -1,4 +1,4 @@
-"""The provider's books through a split, a restore, a wrong clock, and a shard that does not answer."""
+"""The provider's books through a split, a restore, a wrong clock, and a silent shard."""
 
 import subprocess
 from datetime import UTC, datetime, timedelta
@@ -50,7 +50,9 @@ def test_a_cluster_that_is_ahead_of_the_command_closes_no_live_day(demo: Demo) -
         command = f"books balance --mode live --from 2020-01-01 --through {last}".split()
         slow = ["faketime", "-m", "--exclude-monotonic", "-f", "-3d", binary()]
         command += ["--admin", demo.node["admin"]]
-        return subprocess.run(slow + command, capture_output=True, text=True, timeout=60)
+        return subprocess.run(
+            slow + command, capture_output=True, text=True, timeout=60, check=False
+        )
 
     early = report(1)
     assert early.returncode == 75 and "correct the wrong clock" in early.stderr

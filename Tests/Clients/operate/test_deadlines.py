@@ -158,15 +158,15 @@ def test_money_in_a_balance_that_is_not_positive_is_not_missing(tmp_path: Path) 
         assert (found["kind"], found["subject"]) == ("late", sale.id)
         assert "its balance is not positive" in found["detail"]
 
-        # A new leader finds the dollars positive, and still gives their payout its days.
+        # The simulator pays a positive balance at once, so one sale is kept out of that payout.
+        theirs.control("settle-elsewhere")
         shop.pay(20_000)
-        demo.tell("demo", "restart", demo.names[0])
-        skip_time(demo, "2d")
-        [second] = eventually(
-            lambda: [it for it in breaks(demo) if it["id"] != found["id"]], within=90
-        )
-        assert (second["kind"], second["subject"]) == ("late", later.id)
-
         theirs.control("settle")
         eventually(lambda: breaks(demo) == [])
-        assert len(breaks(demo, "--all")) == 2
+        assert len(breaks(demo, "--all")) == 1
+
+        # A new leader still gives it the days of grace.
+        demo.tell("demo", "restart", demo.names[0])
+        skip_time(demo, "2d")
+        [second] = eventually(lambda: breaks(demo))
+        assert (second["kind"], second["subject"]) == ("late", later.id)
