@@ -27,6 +27,16 @@ BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only --disable-ind
 SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
 UNOPTIMIZED_FLAGS := $(BUILD_FLAGS) -Xswiftc -assert-config -Xswiftc Release
 QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(UNOPTIMIZED_FLAGS)
+# A first build is fastest with one job and one object for each module. With a number of threads,
+# the compiler also writes the other objects that SwiftPM expects, empty.
+WHOLE_MODULES := $(addprefix -Xswiftc ,-whole-module-optimization -disable-batch-mode \
+  -no-emit-module-separately-wmo -num-threads 1 -gnone \
+  $(addprefix -Xfrontend ,-enable-single-module-llvm-emission -disable-incremental-llvm-codegen \
+    -disable-debugger-shadow-copies -sil-verify-none))
+# A change is built fastest file by file. Other flags compile all Swift again, so `check` leaves
+# this mark, and from then on the demo is built that way too.
+BY_FILE := $(SUNNY_SCRATCH)/quick/by-file
+DEMO_FLAGS = $(QUICK_FLAGS) $(shell [ -e "$(BY_FILE)" ] || echo $(WHOLE_MODULES))
 # The compiler is about a tenth faster with mimalloc, on huge pages.
 FAST_HEAP := LD_PRELOAD=libmimalloc.so.2 MIMALLOC_LARGE_OS_PAGES=1
 SWIFT_BUILD = /usr/bin/python3 Packaging/progress.py "$(SUNNY_SCRATCH)/build.log" \
@@ -155,7 +165,7 @@ build: web $(BUILD_INFO) ## Build the optimized programs.
 
 .PHONY: docs
 docs: build-packages $(if $(SUNNY_BIN),,web $(BUILD_INFO)) ## Write the generated references; SUNNY_BIN saves the build.
-	@$(if $(SUNNY_BIN),,$(SWIFT_BUILD) $(QUICK_FLAGS))
+	@$(if $(SUNNY_BIN),,$(SWIFT_BUILD) $(DEMO_FLAGS))
 	/usr/bin/python3 Packaging/references/write.py "$(or $(SUNNY_BIN),$(QUICK)/sunny)"
 
 PREFIX ?= /usr/local
@@ -191,7 +201,7 @@ demo: ## Run three regions with a sample business on this machine, to try out.
 	@[ -x "$(QUICK)/sunny" ] || echo "The first build takes minutes. It is not optimized: to measure, use make build."
 	@$(MAKE) -s web $(BUILD_INFO)
 	@$(MAKE) -s engine >/dev/null 2>&1 || true
-	@$(SWIFT_BUILD) $(QUICK_FLAGS) --product sunny
+	@$(SWIFT_BUILD) $(DEMO_FLAGS) --product sunny
 	@[ ! -x "$(DUCKDB)" ] || export SUNNY_DUCKDB="$(DUCKDB)"; \
 	  exec "$(QUICK)/sunny" demo $(DEMO_START) $(ARGS) $(DEMO_DIR)
 
@@ -199,17 +209,19 @@ demo: ## Run three regions with a sample business on this machine, to try out.
 .PHONY: demo-chaos
 demo-chaos: web $(BUILD_INFO) ### Play a chaos scenario with the demo's build: ARGS names another.
 	@[ -x "$(QUICK)/sunny-lab" ] || echo "The first build of sunny-lab takes minutes."
-	@$(SWIFT_BUILD) $(QUICK_FLAGS)
+	@$(SWIFT_BUILD) $(DEMO_FLAGS)
 	@"$(QUICK)/sunny" chaos run $(or $(ARGS),leader-killed)
 
 export TEST
 ifeq ($(findstring .py,$(value TEST)),)
 check: web $(BUILD_INFO) ## Build quickly what has changed, and run the tests that TEST names.
 	@[ -n "$$TEST" ] || { echo "name tests: make check TEST=Webhook, or TEST=test_refunds.py"; exit 64; }
+	@install -D -m 644 /dev/null "$(BY_FILE)"
 	@$(SWIFT_BUILD) $(QUICK_FLAGS) --product sunnyPackageTests
 	@python3 Tests/run.py "$(QUICK)" --only "$$TEST"
 else
 check: test-long-setup
+	@install -D -m 644 /dev/null "$(BY_FILE)"
 	@$(SWIFT_BUILD) $(QUICK_FLAGS)
 	cd Tests/Clients && SUNNY_BIN="$(QUICK)/sunny" $(PYTEST) $(TEST)
 endif
