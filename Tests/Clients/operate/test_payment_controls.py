@@ -122,7 +122,7 @@ def test_the_last_control_stays_while_the_queue_is_long(own_demo: Demo) -> None:
     operate(own_demo, *lift)
 
 
-def test_merchants_of_the_files_get_defaults_once_and_no_invented_rate(tmp_path: Path) -> None:
+def test_merchants_of_the_files_get_defaults_once_and_an_estimated_rate(tmp_path: Path) -> None:
     old, new = (("--merchant", f"acct_00000000000shop0{it}") for it in (1, 3))
     limit = ("daily-volume", "--amount", "eur:5000", "--reason", "new")
     with running_gateway(tmp_path) as gateway:
@@ -145,11 +145,11 @@ def test_merchants_of_the_files_get_defaults_once_and_no_invented_rate(tmp_path:
         gateway.restart()
         eventually(lambda: controls("set", *limit, *old) == ["daily-volume"])
 
-        sale = {"amount": 700, "currency": "usd", "confirm": "true"}
+        sale = {"amount": 7000, "currency": "usd", "confirm": "true"}
         sale |= {"payment_method_data[type]": "card"}
         sale |= cards.flat_card(cards.REAL_LOOKING, below="payment_method_data[card]")
         answer = gateway.send("POST", "/v1/payment_intents", sale, LIVE_KEY)
-        assert answer.error["code"] == "exchange_rate_missing"
+        assert answer.error["code"] == EXCEEDED
         assert gateway.pay(amount=700).status == "succeeded"
         assert controls("show", *new) == ["daily-volume"]
 

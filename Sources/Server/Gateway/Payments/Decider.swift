@@ -248,12 +248,15 @@ package actor Decider: LoopActor {
         guard let controls = await replica.account(owner.merchant)?.controls else { return nil }
         guard !controls.pausesPayments else { return .object(.unserved(.paymentsPaused)) }
         guard let limit = controls.dailyVolume else { return nil }
-        // A stale rate will do: it only weighs currencies, and moves no money.
-        let rates = await converter(nil, isLive: owner.isLive)
-        if let rates, rates.estimate(amount, in: limit.currency) == nil {
-            let lacking = rates.estimate(amount, in: RateTable.euro) == nil ? amount : limit
-            return .object(.rate(.missing(lacking.currency)))
-        }
+        // A rough rate is better than none: it only weighs currencies, and moves no money.
+        let table: RateTable? =
+            switch await options.rates?.installedRates() ?? .noPack {
+            case .loading: nil
+            case .noPack: InventedRates.table
+            case .pack(_, let known): RateTable(InventedRates.table.rates + known.rates)
+            }
+        let today = CivilDay(clock.nextStamp())
+        let rates = table.map { Converter(nil, table: $0, pack: nil, today: today) }
         return await volumes.refusal(
             of: amount, for: owner, within: limit, at: rates, reservingFor: payment)
     }
