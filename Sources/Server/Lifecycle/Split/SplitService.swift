@@ -70,7 +70,9 @@ package actor SplitService: AnsweringService {
             while let names = await portions.next() {
                 guard await replica.facts().tenure == .receiving(mark) else { return true }
                 for part in names.chunks(of: gateway.options.splitRowCount) {
-                    guard await commit(.cleared(mark, part), stamp, deadline) else { return false }
+                    // On a slow disk every scan would find these rows after its deadline.
+                    let end = max(deadline, loop.now + .seconds(1))
+                    guard await commit(.cleared(mark, part), stamp, end) else { return false }
                 }
             }
         }

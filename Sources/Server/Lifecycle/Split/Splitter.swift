@@ -152,10 +152,16 @@ actor Splitter: LoopActor {
         let (split, options) = (work.split, work.gateway.options)
         replica.stopNotingChanges(for: mark.term)
         guard await archiveLayout(work) else { return .lostChanges }
-        mark.number += 1
-        guard await ask(.cleared(mark, []), work) == .receiving(mark), !isOver else {
-            return .failed
+        var answer: SplitAnswer?
+        // The child scans every kind of row, which on a slow disk outlasts the usual timeout.
+        for factor in [1, 3, 9] where answer == nil && !isOver && wanted == split {
+            mark.number += 1
+            let ask = SplitAsk(stamp: await replica.facts().stamp, event: .cleared(mark, []))
+            let deadline = loop.now + Self.timeout * factor
+            answer = await shard.directory.shard(split.child)?.ask(ask, deadline: deadline)
         }
+        guard let answer, answer.tenure == .receiving(mark), !isOver else { return .failed }
+        childStamp = answer.stamp
         // A payment needs a STAN for itself, and one for what follows it.
         guard let rest = work.gateway.holding?.giving(split.range, to: split.child, at: mark),
             let stans = rest.handover?.stans,
