@@ -79,15 +79,27 @@ private struct Pass {
 
     mutating func pack(_ start: Int, _ end: Int, _ table: UnsafeMutableRawPointer) {
         let copyCountMax = isSecond ? 34 + 63 : 34
+        /// The result of `note`, without a change of the table.
+        func noted(_ word: UInt64) -> Int {
+            let hash = (UInt32(truncatingIfNeeded: word) &* 0x9E37_79B1) &>> 22
+            return Int(table.load(fromByteOffset: 4 * Int(hash), as: UInt32.self))
+        }
         var (place, written) = (start, start)
         while place + 3 <= end {
-            let (earlier, next) = (Self.note(place, of: text, in: table), word(place))
+            var earlier = Self.note(place, of: text, in: table)
+            let next = word(place)
             guard (next ^ word(earlier)) &<< 32 == 0 || next &<< 40 == 0 else {
                 place += 1
                 continue
             }
-            let same = count(from: place, upTo: min(end - place, copyCountMax)) {
-                word(earlier + $0)
+            let limit = min(end - place, copyCountMax)
+            var same = count(from: place, upTo: limit) { word(earlier + $0) }
+            // A common beginning, such as zeros, hides longer matches. Later bytes lead to them.
+            for ahead in stride(from: 4, through: min(8, limit - 4), by: 4) {
+                let other = noted(word(place + ahead)) - ahead
+                guard other >= 0, other != earlier else { continue }
+                let found = count(from: place, upTo: limit) { word(other + $0) }
+                if found > same { (earlier, same) = (other, found) }
             }
             let zeros = count(from: place, upTo: min(end - place, 18)) { _ in 0 }
             if zeros >= 3, zeros + 2 >= same {
@@ -168,7 +180,11 @@ private struct Pass {
     private mutating func putBytes(_ start: Int, _ end: Int) {
         var place = start
         while place < end {
-            let count = min(end - place, 256)
+            var count = min(end - place, 256)
+            // Flags before a long run, such as a sealed card, are shorter one by one.
+            if count > 24, let last = (0..<8).last(where: { text[place + $0] < 2 }) {
+                count = last + 1
+            }
             let stop = place + count
             let bytes = UnsafeBufferPointer(start: text + place, count: count)
             if count > 12, count - 5 * bytes.reduce(0, { $0 &+ ($1 < 2 ? 1 : 0) }) > 12 {
