@@ -10,20 +10,19 @@ import Primitives
 ///     1        8      id of the data key, derived from it
 ///     9        12     nonce of the wrapping
 ///     21       48     the card's own key, AES-256-GCM under the wrapping key, with its tag
-///     69       12     nonce of the content
+///     69       12     nonce of the content: zeros, or random up to release 0.4.0
 ///     81       n+16   content, AES-256-GCM under the own key, with its tag
 ///
 /// The context and the first 9 bytes are authenticated with both, so that a change anywhere, or
 /// another context, opens nothing.
 ///
-/// **Nonces.** GCM is lost when a key meets a nonce twice (NIST SP 800-38D, section 8). The
-/// content's nonce comes from the injected random source, and its own key is new with every
-/// sealing, so a repeated nonce alone is harmless. A simulated node that restarts may see its
-/// random source repeat itself, so the own key is not the random bytes but a keyed digest of them,
-/// the context and the plaintext: the same again only for the same plaintext in the same place,
-/// where it shows that these are equal and no more. The wrapping key is long-lived; its nonce is a
-/// keyed digest of the own key and context, so it repeats for another own key only by a collision
-/// of 96 bits, which 2³² sealings under one data key leave below 2⁻³².
+/// **Nonces.** GCM is lost when a key and a nonce meet two messages (NIST SP 800-38D, section 8).
+/// The own key is a keyed digest of random bytes, the context and the plaintext, so it seals only
+/// one message, and its nonce can be zeros, which a packed row hardly stores. Even a random source
+/// that repeats itself, as in a simulated restart, gives the same key only for the same plaintext
+/// in the same place, where it shows that these are equal and no more. The wrapping key is
+/// long-lived; its nonce is a keyed digest of the own key and context, so it repeats for another
+/// own key only by a collision of 96 bits, which 2³² sealings under one data key leave below 2⁻³².
 ///
 /// **Limits of wiping.** Our buffers are overwritten, and a node wipes every block that it frees,
 /// such as the state of a hash. Out of reach are values that the optimizer leaves in registers and
@@ -61,7 +60,7 @@ struct CardKey: Sendable {
         let content = plaintext.reveal {
             GCM.encrypt(
                 $0, using: ownKey,
-                nonce: random.bytes(SealedLayout.nonceByteCount),
+                nonce: [UInt8](repeating: 0, count: SealedLayout.nonceByteCount),
                 authenticating: Self.authenticated(.content, header, context))
         }
         var sealed = ByteWriter(capacity: header.count + wrapped.count + content.count)
@@ -90,7 +89,8 @@ struct CardKey: Sendable {
 
     private func ownKey(for plaintext: Secret<[UInt8]>, _ context: SealingContext) -> [UInt8] {
         var prefix = ByteWriter(capacity: 128)
-        prefix.fields("data key", random.bytes(LockedKey.byteCount))
+        // The content's nonce is fixed, so the key takes its random bytes too.
+        prefix.fields("data key", random.bytes(LockedKey.byteCount + SealedLayout.nonceByteCount))
         context.write(to: &prefix)
         return plaintext.reveal { derivationKey.authenticationCode(of: prefix.bytes, $0) }
     }

@@ -142,6 +142,8 @@ struct CardSealingTests {
         let two = try vault.seal(secret("4242424242424242"), for: context)
         #expect(one.bytes[9...] != two.bytes[9...])
         #expect(Set([one, two].map { Array($0.bytes[21..<69]) }).count == 2)
+        #expect(one.bytes[69..<81].allSatisfy { $0 == 0 }, "the content's nonce")
+        #expect(one.bytes[81..<97] != two.bytes[81..<97], "the content")
         let again = try sealedAfresh()
         #expect(again == one)
     }

@@ -10,7 +10,7 @@ extension GatewayMachine {
     public static let rowRules = RowRules(
         packedKinds: [
             .payment, .method, .idempotency, .mintedIdempotency, .attempt, .due, .feed, .feedPage,
-            .transaction, .share, .refundPlace, .customerPayment,
+            .transaction, .share, .refundPlace, .customerPayment, .postingPage,
         ],
         bundledKinds: [.payment, .method, .attempt, .transaction, .share, .customerPayment],
         filteredKinds: [.idempotency, .knownProfile]
