@@ -42,6 +42,10 @@ def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -
     (lifted_id, lifted_key), (_, silent_key) = new_merchant(original), new_merchant(original)
     keys = [original.key, original.key, lifted_key, silent_key]
     sold = [subscribe(client(original, key), 700 + place) for place, key in enumerate(keys)]
+    credited = {key: subscribe(client(original, key), 800) for key in (original.key, silent_key)}
+    for key, it in credited.items():
+        v1 = client(original, key)
+        book(v1, v1.subscriptions.retrieve(it).customer, -300)
     begun, ended = int(time.time()), []
     copy = lost_after(original, lambda: ended.append(original.v1.subscriptions.cancel(sold[0])))
     copy.adopt()
@@ -72,6 +76,7 @@ def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -
     must("clock", "advance", "26h", "--wait", 0, *copy.asked)
     eventually(lambda: renewals(copy.v1, new) == ["paid"])
     eventually(lambda: states() == [["open"]] * 4)
+    eventually(lambda: renewals(copy.v1, credited[original.key]) == ["draft"])
 
     copy.v1.subscriptions.cancel(sold[0])
     confirmed = call(confirm, notice["id"])
@@ -83,6 +88,13 @@ def test_renewals_wait_for_the_merchant_the_operator_or_three_days(site: Site) -
     eventually(lambda: states() == [["may_be_canceled"], ["paid"], ["paid"], ["open"]])
     must("clock", "advance", "2d", "--wait", 0, *copy.asked)
     eventually(lambda: states() == [["may_be_canceled"], *[["paid"] * 3] * 3])
+
+    def amounts(key: str) -> list[int]:
+        invoices = client(copy, key).invoices.list({"subscription": credited[key]})
+        return sorted(it.amount_paid for it in invoices)
+
+    # Only a confirmation frees an old credit.
+    eventually(lambda: [amounts(key) for key in credited] == [[500, 800, 800, 800], [800] * 4])
 
 
 def test_no_end_of_the_wait_releases_an_invoice_that_a_lost_sale_may_have_paid(site: Site) -> None:
