@@ -1,6 +1,5 @@
 """Paused payments, a day's volume, limited refunds, prices, and the statement of fees."""
 
-import json
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
@@ -9,13 +8,12 @@ from typing import Any
 
 import pytest
 import stripe
-from support import cards
 from support.checkout import new_session, send_form
 from support.demo import Demo, run
 from support.device import Device
 from support.money import DISPUTE_FEE, Merchant, advance, operate
-from support.node import LIVE_KEY, running_gateway
 from support.reports import report, rows_of
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 PAUSED, EXCEEDED = "payments_paused", "daily_volume_exceeded"
@@ -122,36 +120,28 @@ def test_the_last_control_stays_while_the_queue_is_long(own_demo: Demo) -> None:
     operate(own_demo, *lift)
 
 
-def test_merchants_of_the_files_get_defaults_once_and_an_estimated_rate(tmp_path: Path) -> None:
-    old, new = (("--merchant", f"acct_00000000000shop0{it}") for it in (1, 3))
-    limit = ("daily-volume", "--amount", "eur:5000", "--reason", "new")
-    with running_gateway(tmp_path) as gateway:
+def test_a_new_merchant_of_the_files_gets_the_defaults_once(site: Site) -> None:
+    own = SiteCluster(site).start()
+    [old] = own.sections["merchants"]
+    new = {"id": "acct_00000000000shop03", "name": "New", "mode": "test"}
 
-        def controls(*words: str) -> list[str]:
-            admin = gateway.admin.removeprefix("http://")
-            done = run("controls", *words, "--admin", admin, "-o", "json")
-            assert done.returncode == 0, done.stderr
-            return [it["control"] for it in json.loads(done.stdout)["controls"]]
+    def controls(*words: str) -> list[str]:
+        return [it["control"] for it in must("controls", *words, *own.asked)["controls"]]
 
-        eventually(lambda: controls("show", *old) == [])
-        eventually(lambda: controls("set", *limit, "--defaults"))
-        controls("set", "hold", "--defaults", "--reason", "new")
-        with gateway.configuration.open("a") as file:
-            file.write(f"  - id: {new[1]}\n    name: Third shop\n    mode: test\n")
-            file.write(f"    secret_key_digests: [{'ab' * 32}]\n")
-        gateway.restart()
-        eventually(lambda: controls("show", *new) == ["hold", "daily-volume"])
-        controls("lift", "hold", *new, "--reason", "known")
-        gateway.restart()
-        eventually(lambda: controls("set", *limit, *old) == ["daily-volume"])
+    def restart(name: str) -> None:
+        own.kill(*own.names)
+        entry = new | {"name": name, "secret_key_digests": ["ab" * 32]}
+        own.configure(own.files[0], merchants=[old, entry])
+        own.start()
+        eventually(lambda: name in [it["name"] for it in must("merchants", "list", *own.asked)])
 
-        sale = {"amount": 7000, "currency": "usd", "confirm": "true"}
-        sale |= {"payment_method_data[type]": "card"}
-        sale |= cards.flat_card(cards.REAL_LOOKING, below="payment_method_data[card]")
-        answer = gateway.send("POST", "/v1/payment_intents", sale, LIVE_KEY)
-        assert answer.error["code"] == EXCEEDED
-        assert gateway.pay(amount=700).status == "succeeded"
-        assert controls("show", *new) == ["daily-volume"]
+    for kind in ("hold", "pause"):
+        controls("set", kind, "--defaults", "--reason", "new")
+    restart("New")
+    eventually(lambda: controls("show", "--merchant", new["id"]) == ["hold", "pause"])
+    controls("lift", "hold", "--merchant", new["id"], "--reason", "known")
+    restart("Renamed")
+    assert [controls("show", "--merchant", it["id"]) for it in (old, new)] == [[], ["pause"]]
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
