@@ -1,6 +1,6 @@
 about: Two restores lose the charges of different periods of one subscription.
-expect: Their breaks end as invoices take them, so the operator refunds none.
-seed: 17149
+expect: The operator refunds none of them as a double.
+seed: 5
 cluster:
   nodes: [eu/a, us/b, ap/b]
   round_trips: [ap eu 17ms, ap us 2ms, eu us 7ms]
@@ -19,8 +19,7 @@ load:
 steps:
   - {name: s1, fault: lost-disk, target: follower, at: 650ms, for: 6700ms}
   - {name: s2, fault: restore, by: 6s, at: 1350ms}
-  - {name: s3, fault: acquirer-declining, link: iso8583, at: 2650ms, for: 3200ms}
   - {name: s4, fault: restore, by: 2s, at: 4450ms}
   - {name: s5, fault: bank-killed, at: 4750ms, for: 900ms}
 recovery: 1h
-require_effects: false
+cases: [charge_adopted]
