@@ -123,3 +123,41 @@ def test_adyens_notifications_and_report_bring_each_act_once(site: Site, tmp_pat
         assert double["subject"] == lost[0] and retry.id in double["detail"]
         must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
         eventually(lambda: ("refund", 7000) in adyen.story(7000))
+
+
+def test_the_double_of_two_lost_renewals_ends_once_invoices_take_them(site: Site) -> None:
+    cluster = SiteCluster(site).start()
+    v1, shop = cluster.v1, cluster.sections["merchants"][0]["id"]
+    terms = {"currency": "usd", "unit_amount": 500, "recurring": {"interval": "week"}}
+    price = v1.prices.create(terms | {"product_data": {"name": "News"}}).id
+    payer = v1.customers.create({"source": "tok_visa"}).id
+    v1.subscriptions.create({"customer": payer, "items": [{"price": price}]})
+
+    def await_paid(count: int) -> None:
+        def paid() -> bool:
+            must("clock", "advance", "2h", "--wait", 0, *cluster.asked)
+            return len(cluster.v1.invoices.list({"status": "paid"}).data) == count
+
+        eventually(paid)
+
+    def renew(count: int) -> None:
+        must("clock", "advance", "7d", *cluster.asked)
+        await_paid(count)
+
+    cluster = lost_after(cluster, lambda: renew(2))
+    cluster.adopt()
+    await_paid(2)
+    cluster = lost_after(cluster, lambda: renew(3))
+    must("work", "pause", "--merchant", shop, *cluster.asked)
+    cluster.adopt()
+
+    def has_double() -> bool:
+        """The weeks' equal payouts are lost too, and have their own breaks."""
+        found = must("settlement", "breaks", *cluster.asked)
+        return any(it["kind"] == "double" and it["subject"].startswith("pi_") for it in found)
+
+    eventually(has_double)
+    must("work", "resume", "--merchant", shop, *cluster.asked)
+    await_paid(3)
+    eventually(lambda: not has_double())
+    assert len(cluster.v1.charges.list().data) == 3
