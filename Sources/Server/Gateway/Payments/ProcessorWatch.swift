@@ -83,7 +83,10 @@ struct ProcessorWatch {
             if await shard.hasStandIn(for: payment) {
                 await advance(PaymentInput(first: end, then: .cancel(reason: .duplicate)))
             } else if isKnown, await warn(of: attempt, payment) {
-                await advance(PaymentInput(end))
+                // The records may have taken longer than an offline payment's age.
+                await advance(
+                    payment.hasDeferral
+                        ? PaymentInput(first: end, then: .deferral(.extend)) : PaymentInput(end))
             } else {
                 if pause == .zero {
                     // The records take longer than any caller waits.

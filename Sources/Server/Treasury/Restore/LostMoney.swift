@@ -355,6 +355,11 @@ struct LostMoney {
         var actor: TransactionActor?
         if let id = record.payment(of: merchant) { actor = await shard.transaction(id) }
         await actor?.hold()
+        // The original may have closed this hold, and an offline payer cannot be asked again. So
+        // the sale waits for the records, and is sent anew unless they have its capture.
+        if approval != nil, let actor, await replica.payment(actor.id)?.isAtRisk == true {
+            return await actor.release()
+        }
         var fault: LineFault?
         var standIn: PaymentID?
         do {
