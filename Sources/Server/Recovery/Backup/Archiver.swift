@@ -103,8 +103,12 @@ package actor Archiver: LoopActor {
         guard !isAwake else { return }
         isAwake = true
         loop.spawn {
+            var wasReplica = replica.host.isReplica
             while !isStopped {
                 await loop.sleep(for: Self.tick)
+                // If it returns, a snapshot may replace its log.
+                if wasReplica, !replica.host.isReplica { nextRoundAt = loop.now }
+                wasReplica = replica.host.isReplica
                 let gateway = current
                 let service = gateway?.services.first(BackupService.self)
                 guard await service?.takeUrgency() == true || loop.now >= nextRoundAt else {
@@ -224,9 +228,26 @@ package actor Archiver: LoopActor {
     }
 
     private func follow() async {
-        guard replica.host.isReplica,
-            node.confirmedTopology.slots.state(of: replica.group) != .cancelled
-        else { return keepLog(after: nil) }
+        /// A release may replace all replicas within an interval, so that no other has the entries.
+        func archiveRest(after known: LogIndex, through applied: LogIndex) async throws {
+            guard known < applied, case let catalog = await replica.catalog(),
+                !catalog.history.isEmpty,
+                var head = try await run({ try $0.head(of: catalog.history) }),
+                head.stamp <= catalog.base?.expires ?? head.stamp
+            else { return }
+            try await fillGap(before: head, after: known)
+            head.wholeAfter = applied
+            try await fillGap(before: head, after: max(known, head.index))
+        }
+        guard node.confirmedTopology.slots.state(of: replica.group) != .cancelled else {
+            return keepLog(after: nil)
+        }
+        guard replica.host.isReplica else {
+            let (known, applied) = replica.host.onLoop { ($0.archivedIndex ?? 0, $0.applied) }
+            let isArchived = (try? await archiveRest(after: known, through: applied)) != nil
+            // As a new replica it then keeps its entries before its first round.
+            return keepLog(after: isArchived ? applied : known)
+        }
         let history = await replica.catalog().history
         guard !history.isEmpty else {
             return keepLog(after: await isReplayedFromStart ? 0 : nil)
