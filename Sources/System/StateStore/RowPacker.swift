@@ -102,19 +102,23 @@ private struct Pass {
                 if found > same { (earlier, same) = (other, found) }
             }
             let zeros = count(from: place, upTo: min(end - place, 18)) { _ in 0 }
-            if zeros >= 3, zeros + 2 >= same {
+            // Another place with the same hash may have hidden the beginning.
+            var back = 0
+            while back < min(place - written, earlier, copyCountMax - same),
+                text[earlier - back - 1] == text[place - back - 1]
+            { back += 1 }
+            if zeros >= 3, same < 3 || zeros + 1 >= same + back {
                 putLiterals(written, place)
                 bits.put(0b1110_0000 | (zeros - 3), 8)
                 written = place + zeros
             } else {
-                // Another place with the same hash may have hidden the beginning.
-                var back = 0
-                while back < min(place - written, earlier, copyCountMax - same),
-                    text[earlier - back - 1] == text[place - back - 1]
-                { back += 1 }
                 putLiterals(written, place - back)
                 putCopy(of: earlier - back, to: place - back, count: same + back)
                 written = place + same
+                // The next line of a page may repeat the bytes around this copy's end.
+                for late in max(place + 1, written - 3)..<written {
+                    _ = Self.note(late, of: text, in: table)
+                }
             }
             place = written
         }
@@ -160,7 +164,7 @@ private struct Pass {
             while count < limit, digits[Int(text[place + count])] >= 0 { count += 1 }
             let before = isSecond && place > written ? Int(text[place - 1]) : 0
             let isCounted = before >= least && before <= count
-            guard isCounted || count >= 5 else {
+            guard isCounted || count >= least else {
                 place += count + 1
                 continue
             }
