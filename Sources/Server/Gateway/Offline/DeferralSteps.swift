@@ -5,6 +5,7 @@ import Links
 package import Payments
 import Primitives
 package import Records
+import Vault
 
 /// The decisions that begin a deferral and send it. Callers hold the payment's lane, and report
 /// its committed state to the queue. Loop only.
@@ -87,6 +88,31 @@ struct DeferralSteps {
     ) async -> RepeatVerdict {
         let (lost, own) = (LostCharges(shard), ChargeClues(deferred: payment))
         let rule = lost.rule(for: claimant, deferral, of: payment)
+        /// Those adopted under the first id that `PaymentIdentity` derives for a device's sale.
+        func forerunners() async -> [Payment] {
+            guard shard.onLoop({ $0.openedAt }) != nil, let sale = payment.offline,
+                let device = sale.device
+            else { return [] }
+            var seed = ByteWriter()
+            seed.fields("sunny payment id 1", payment.merchant, payment.isLive)
+            seed.fields(1, device, sale.number)
+            let digits = sha256Digest(of: seed.bytes + [0]).map { Base62.alphabet[Int($0) % 62] }
+            let text = Array(payment.merchant.stem.text.utf8.prefix(3)) + digits
+            guard let stem = IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount)),
+                let first = await shard.replica.payment(PaymentID(stem: stem)), first.isAdopted
+            else { return [] }
+            return await [first, lost.standIn(of: first)].compactMap { $0 }
+        }
+        let earlier = await forerunners()
+        for one in earlier where one.amountReceived > 0 && one.captureEffect?.isOpen != true {
+            return .same(ChargeClues(charged: one, madeFor: payment.id))
+        }
+        // A refused capture may have met the original's, which only the records tell.
+        if earlier.contains(where: { $0.statusName != .canceled })
+            || !earlier.isEmpty && shard.window.mayLackAttempts(of: payment.mode)
+        {
+            return .wait
+        }
         var charges = await lost.charges(naming: payment)
         let first = rule.verdict(on: own, among: charges)
         guard first == .send, rule.age != .new else { return first }

@@ -28,6 +28,17 @@ struct PaymentIdentity {
             for use in 0..<Self.useCountMax {
                 let id = Self.id(in: owner.merchant, of: seed + [UInt8(use)])
                 guard let earlier = await shard.replica.payment(id) else { return id }
+                // The original may have closed an adopted hold, and a device uploads only once. So
+                // the next id keeps its card, until `DeferralSteps` sees the capture's outcome.
+                if use == 0, claim.isMinted, earlier.isAdopted,
+                    case let other = await LostCharges(shard).standIn(of: earlier),
+                    [earlier, other ?? earlier].allSatisfy({
+                        $0.amountReceived == 0 || $0.captureEffect?.isOpen == true
+                    })
+                {
+                    _ = await LostHold(shard: shard).capture(id, of: new.terms.amount)
+                    continue
+                }
                 if await repeats(earlier, isOfDevice: claim.isMinted, at: now) {
                     throw AdoptedPayment(id: id)
                 }
