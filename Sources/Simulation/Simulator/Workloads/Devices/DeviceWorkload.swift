@@ -1,5 +1,6 @@
 import Chaos
 import Clearing
+import Links
 import Payments
 import Primitives
 import Processors
@@ -123,7 +124,15 @@ final class DeviceWorkload: Workload {
 
     func attend(_ books: Books) throws -> [String] {
         // A sale that the operator has just released would expire in the next jump of the clock.
-        if run.operations.restoreCount > 0, !waiting.isEmpty, try run.operations.doubts().isEmpty {
+        // So would one whose attempt is still being reversed. The bank's window keeps neither back.
+        let isReversing = books.payments.contains { $0.isAtRisk && $0.nextEffect?.state == .open }
+        let links = run.counterparts.links.map(\.name)
+        if run.operations.restoreCount > 0, !waiting.isEmpty,
+            try isReversing
+                || !run.operations.doubts().contains(where: {
+                    links.contains(BookSource($0)?.link ?? "")
+                })
+        {
             let end = run.world.elapsed + Self.releaseMax
             while run.world.elapsed < end, !waiting.isEmpty {
                 try run.world.run(for: .milliseconds(500))
