@@ -99,17 +99,20 @@ struct DeferralSteps {
             let digits = sha256Digest(of: seed.bytes + [0]).map { Base62.alphabet[Int($0) % 62] }
             let text = Array(payment.merchant.stem.text.utf8.prefix(3)) + digits
             guard let stem = IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount)),
-                let first = await shard.replica.payment(PaymentID(stem: stem)), first.isAdopted
+                let first = await shard.replica.payment(PaymentID(stem: stem)), first.isAdopted,
+                first.id != payment.id
             else { return [] }
             return await [first, lost.standIn(of: first)].compactMap { $0 }
         }
+        // Money is adopted before its window closes, so the window is read first.
+        let awaitsRecords = shard.window.mayLackAttempts(of: payment.mode)
         let earlier = await forerunners()
         for one in earlier where one.amountReceived > 0 && one.captureEffect?.isOpen != true {
             return .same(ChargeClues(charged: one, madeFor: payment.id))
         }
         // A refused capture may have met the original's, which only the records tell.
         if earlier.contains(where: { $0.statusName != .canceled })
-            || !earlier.isEmpty && shard.window.mayLackAttempts(of: payment.mode)
+            || !earlier.isEmpty && awaitsRecords
         {
             return .wait
         }

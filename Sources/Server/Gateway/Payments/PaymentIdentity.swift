@@ -59,6 +59,7 @@ struct PaymentIdentity {
             let amount = new.terms.amount
             writer.fields(0, claim.keyDigest, amount.minorUnits, amount.currency.code)
         } else if let sale = new.presence?.offline, let device = sale.device {
+            // `DeferralSteps` derives the same id.
             writer.fields(1, device, sale.number)
         } else {
             return nil
