@@ -44,6 +44,23 @@ final class RestoreOperator {
     /// bring one, the window still has to close by itself. Elsewhere it is closed after a week.
     func attendToWindows(_ open: [String]) throws {
         openSince = openSince.filter { open.contains($0.key) }
+        // The bank for debits states only two weeks at each end of a jump. The window of two
+        // restores may span the days between, which need an operator as holidays do.
+        for bank in others.processors where bank.kind == .sepa && open.contains(bank.link.name) {
+            let (name, today) = (bank.link.name, run.calendar.today)
+            let spansJump = try desk.operate {
+                try await MoneyOperations($0).ask(.window(.doubts(source: name)))
+            }.contains { answer in
+                guard case .doubts(let all) = answer, let doubt = all.first else { return false }
+                return doubt.firstDay.advanced(by: 28) < CivilDay(doubt.end)
+                    && doubt.lastDay.advanced(by: 7) < today
+            }
+            guard spansJump else { continue }
+            cases.append("window_closed_by_operator")
+            _ = try desk.operate {
+                try await MoneyOperations($0).ask(.window(.close(source: name, .operator)))
+            }
+        }
         for name in open {
             guard let source = BookSource(name),
                 let adyen = others.processors.first(where: { $0.link.name == source.link }),
