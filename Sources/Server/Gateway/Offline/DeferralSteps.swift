@@ -160,7 +160,10 @@ struct DeferralSteps {
         switch await verdict(for: .deferral, deferral, of: payment) {
         case .same, .claim: return .cancel(reason: .duplicate)
         case .fail: return .deferral(.end(.restored))
-        case .wait, .hold: return nil
+        case .wait, .hold:
+            // Turns are up to two minutes apart, and it may be released just before its day ends.
+            let soon = shard.clock.now(isLive: payment.isLive).advanced(byMilliseconds: 300_000)
+            return deferral.expires <= soon ? .deferral(.extend) : nil
         case .send, .watch: break
         }
         // Extended an hour ahead, a kept sale has its turn whenever the control ends.

@@ -124,7 +124,8 @@ struct BookClosing {
         }
         .map(\.payment.id)
         guard !held.isEmpty else { return }
-        for _ in 0..<10 {
+        // After a long wait its turns are two minutes apart.
+        for _ in try 0..<(run.operations.doubts().isEmpty ? 65 : 10) {
             let isWaiting = try Books.read(run).compared.contains {
                 held.contains($0.payment.id) && $0.breaks.isEmpty && $0.isSending
             }
