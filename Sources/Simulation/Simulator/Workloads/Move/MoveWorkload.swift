@@ -219,7 +219,11 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         faults.failsCharges = faults.forces(.changeBehind)
         defer { faults.failsCharges = false }
         try cutOver(percent: 100, adding: "&trust_markers=true") {}
-        if faults.failsCharges { try shop.changeBehind() }
+        guard faults.failsCharges else { return }
+        try shop.changeBehind()
+        // The shop's next cancellation would rightly end the retries of these charges.
+        faults.failsCharges = false
+        try collect()
     }
 
     /// Performs a run. After a restore that may have lost it or the copy, both are repeated.
