@@ -64,8 +64,9 @@ def test_rows_move_across_a_kill_and_a_payment_takes_700_bytes(tmp_path: Path) -
         eventually(lambda: ask(schema) == 5)
         restart()
         assert pay("old", 50) == old[:50]
-        # A key begins with its shard and its kind.
-        eventually(lambda: ask("SELECT count(*) FROM item WHERE substr(key, 2, 1) = x'01'") == 0)
+        # A key begins with its shard and its kind. Rows that moved later would hide new bytes.
+        unmoved = "SELECT count(*) FROM item WHERE substr(key, 2, 1) IN (x'01', x'02', x'07')"
+        eventually(lambda: ask(unmoved) == 0)
         moved = stored_bytes()
         assert moved < 0.6 * wide
 
