@@ -102,19 +102,20 @@ public struct PostingLine: Hashable, Sendable {
 }
 
 extension PostingSubject: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.fields(kind.rawValue, stem, merchant) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(kind.rawValue, merchant, stem) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         kind = try reader.readEnum()
-        stem = try reader.field()
         merchant = try reader.field()
+        stem = try reader.field()
     }
 }
 
 extension PostingLine: BinaryCodable {
     /// The last posting's amount follows from the others, so a decoded line always balances.
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(at, subject, link, currency)
+        // Id and time differ from line to line. Side by side, they leave one run to pack.
+        writer.fields(subject, at, link, currency)
         writer.fields(entryCause, UInt8(postings.count))
         for place in postings.indices {
             writer.fields(postings[place].account.rawValue)
@@ -123,8 +124,8 @@ extension PostingLine: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        at = try reader.field()
         subject = try reader.field()
+        at = try reader.field()
         link = try reader.field()
         currency = try reader.field()
         entryCause = try reader.field()
