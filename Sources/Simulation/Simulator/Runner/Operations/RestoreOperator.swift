@@ -97,7 +97,14 @@ final class RestoreOperator {
         if found.kind == .double, !commands.contains(.adopt) {
             if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
             if try awaitsInvoices(found) { return "double_awaits_invoices" }
-            if commands.contains(.refund), try !hasEmptyHalf(found) {
+            // An issuer may return every refund. The shop then repays in another way.
+            let isHopeless = try GatewaySnapshot.read(gateway).payments.contains { one in
+                (one.id == found.twin || "\(one.id)" == found.subject)
+                    && one.refunds.count {
+                        if case .failed = $0.state { $0.reason == .duplicate } else { false }
+                    } >= 3
+            }
+            if commands.contains(.refund), !isHopeless, try !hasEmptyHalf(found) {
                 return try end(id, .refund, as: "double_refunded")
             }
             guard found.difference == nil else { return nil }
