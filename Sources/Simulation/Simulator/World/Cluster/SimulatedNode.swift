@@ -457,7 +457,9 @@ final class SimulatedNode: @unchecked Sendable {
     func crash(_ kind: CrashKind) {
         guard running != nil || process.incarnation != nil else { return }
         running = nil
-        if let store = try? openStore { promises.willEnd(kind, with: store) }
+        // The power may also fail after a kill, before the next life has opened its store.
+        let store = kind == .powerLoss ? state?.store : try? openStore
+        if let store { promises.willEnd(kind, with: store) }
         process.crash(kind)
         // It cannot use its open files any more.
         state?.close()
