@@ -35,7 +35,9 @@ struct EvolveCostTests {
         "allocates only for new parts while a payment is paid, captured and paid back",
         .enabled(if: CAllocationsAreOptimized()))
     func allocations() {
-        for capture in [CaptureMethod.automatic, .manual] {
+        // A process allocates more at its first use of this code, so each walk runs twice.
+        let captures: [CaptureMethod] = [.automatic, .manual]
+        for (round, capture) in (captures + captures).enumerated() {
             var walk = Walk(capture)
             var commands: [PaymentCommand] = [
                 .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval),
@@ -59,6 +61,7 @@ struct EvolveCostTests {
                     let before = CAllocationsOfThread()
                     walk.payment.mustEvolve(event)
                     let count = CAllocationsOfThread() - before
+                    guard round >= captures.count else { continue }
                     #expect(count <= 4, "\(count) allocations for \(event)")
                 }
             }
