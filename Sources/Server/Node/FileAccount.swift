@@ -88,13 +88,10 @@ actor FileAccountAdoption: NodePart {
 
     func run() async {
         var terms: [MerchantID: (GroupID, Term)] = [:]
-        var (hasProfiles, hasControls) = (false, false)
+        var hasProfiles = false
         while await !node.isStopping {
             if !hasProfiles, cluster.version.supports(.merchantProfiles) {
                 (terms, hasProfiles) = ([:], true)
-            }
-            if !hasControls, cluster.version.supports(.merchantControls) {
-                (terms, hasControls) = ([:], true)
             }
             if cluster.version.supports(.accounts), cluster.settingsAgree {
                 for account in node.fileAccounts {
@@ -106,9 +103,8 @@ actor FileAccountAdoption: NodePart {
                     var settings = account.settings
                     if !hasProfiles { settings.profile = MerchantProfile() }
                     let command = AccountCommand.adopt(settings, keys: account.keys)
-                    let reply = await MerchantAccounts(node).change(command, of: account.merchant)
-                    if case .done(let made) = reply,
-                        await ControlStore(node).applyDefaults(to: made) != nil
+                    if case .done = await MerchantAccounts(node).change(
+                        command, of: account.merchant)
                     {
                         terms[account.merchant] = term
                     }

@@ -13,7 +13,6 @@ from support.demo import Demo, run
 from support.device import Device
 from support.money import DISPUTE_FEE, Merchant, advance, operate
 from support.reports import report, rows_of
-from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 PAUSED, EXCEEDED = "payments_paused", "daily_volume_exceeded"
@@ -118,30 +117,6 @@ def test_the_last_control_stays_while_the_queue_is_long(own_demo: Demo) -> None:
     control(shop, "set", "daily-volume", "--amount", "usd:100000")
     eventually(lambda: till.upload([])["offline"]["limits"], within=60)
     operate(own_demo, *lift)
-
-
-def test_a_new_merchant_of_the_files_gets_the_defaults_once(site: Site) -> None:
-    own = SiteCluster(site).start()
-    [old] = own.sections["merchants"]
-    new = {"id": "acct_00000000000shop03", "name": "New", "mode": "test"}
-
-    def controls(*words: str) -> list[str]:
-        return [it["control"] for it in must("controls", *words, *own.asked)["controls"]]
-
-    def restart(name: str) -> None:
-        own.kill(*own.names)
-        entry = new | {"name": name, "secret_key_digests": ["ab" * 32]}
-        own.configure(own.files[0], merchants=[old, entry])
-        own.start()
-        eventually(lambda: name in [it["name"] for it in must("merchants", "list", *own.asked)])
-
-    for kind in ("hold", "pause"):
-        controls("set", kind, "--defaults", "--reason", "new")
-    restart("New")
-    eventually(lambda: controls("show", "--merchant", new["id"]) == ["hold", "pause"])
-    controls("lift", "hold", "--merchant", new["id"], "--reason", "known")
-    restart("Renamed")
-    assert [controls("show", "--merchant", it["id"]) for it in (old, new)] == [[], ["pause"]]
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:

@@ -41,29 +41,7 @@ package actor ControlStore: NodePart {
 
     /// False when the change was not confirmed.
     package func changeDefault(_ change: ControlChange, by maker: Maker) async -> Bool {
-        // The files' present merchants are not new, also if their accounts are still to be made.
-        for one in node.fileAccounts { _ = await MerchantAccounts(node).account(one.merchant) }
-        let reply = await node.perform(.edit(.changeDefault(change)), of: .operators, by: maker)
-        return reply.record != nil
-    }
-
-    /// Gives a merchant of the files the defaults that are older than its account, and goes on
-    /// where an earlier call has failed. Nil when a shard does not answer.
-    func applyDefaults(to account: Account) async -> Account? {
-        // Any other change ends this for good, so that a lifted control never returns.
-        guard account.followsFiles, account.version == 1 + UInt64(account.controls.all.count) else {
-            return account
-        }
-        guard let defaults = await defaults() else { return nil }
-        var newest = account
-        for one in defaults.all
-        where one.since < account.created && newest.controls[one.terms.kind] == nil {
-            let reply = await MerchantAccounts(node).change(
-                .control(.set(one.terms, reason: one.reason)), of: account.id, by: one.maker)
-            guard case .done(let next) = reply else { return nil }
-            newest = next
-        }
-        return newest
+        await node.perform(.edit(.changeDefault(change)), of: .operators, by: maker).record != nil
     }
 
     /// The payments in the longer offline queue of the two modes. Nil when the shard does not

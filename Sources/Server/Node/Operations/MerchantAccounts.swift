@@ -135,7 +135,7 @@ package actor MerchantAccounts: NodePart {
         for one in missing {
             let command = AccountCommand.adopt(one.settings, keys: one.keys)
             guard case .done(let account) = await change(command, of: one.merchant) else { break }
-            made.append(await ControlStore(node).applyDefaults(to: account) ?? account)
+            made.append(account)
         }
         return made
     }
