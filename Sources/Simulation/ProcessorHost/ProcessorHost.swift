@@ -425,6 +425,9 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     }
 
     private func apply(_ content: ProcessorInput.Content) -> ProcessorInstance.Output? {
+        // A hold made by the last tick's clock could expire at the next tick, before its capture.
+        // This read is short, and the worker's would wait for a commit. The tick reports errors.
+        if let lead = try? storage?.files.clockLead() { set(clockLead: lead) }
         let now = loop.wallTime
         let input = ProcessorInput(
             now: now, clock: now.advanced(byMilliseconds: clockLead), content: content)
