@@ -87,6 +87,16 @@ def test_acts_and_a_life_survive_a_kill(tmp_path: Path) -> None:
         assert processor.status("optional-members") == []
 
 
+def test_a_hold_right_after_a_jump_of_the_clock_does_not_expire(tmp_path: Path) -> None:
+    with running_processor("stripe", tmp_path) as processor:
+        for month in (1, 2, 3):
+            (tmp_path / "clock").write_text(f"{month * 30 * 86_400_000}\n")
+            target = f"/v1/payment_intents/{hold(processor, f'key-{month}').json['id']}/capture"
+            # Waits for the host's next look at its files.
+            processor.set_accounts([ACCOUNTS["stripe"] | {"reserve_percent": month}])
+            assert wire.send(processor.base, "POST", target, {}, KEY).status == 200
+
+
 def test_two_thousand_requests_wait_side_by_side(tmp_path: Path) -> None:
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
