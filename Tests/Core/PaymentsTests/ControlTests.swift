@@ -47,6 +47,21 @@ struct ControlTests {
         #expect(try run(.control(.lift(.hold)), on: stricter).controls.begun == BegunOrders())
     }
 
+    @Test("a pause or a daily volume excuses the age of the sales from before its end")
+    func delayedSales() throws {
+        let (end, later) = (Samples.at, Samples.at.advanced(byMilliseconds: 1))
+        for terms in Self.terms {
+            let delays = terms.kind == .pause || terms.kind == .dailyVolume
+            let begun = MerchantControls().applying(.set(terms, reason: "a"), at: end)
+            #expect(begun.mayHaveDelayed(saleAt: later) == delays)
+            let ended = begun.applying(.lift(terms.kind), at: end)
+            let stored = try MerchantControls(encoded: ended.encoded)
+            #expect(stored.mayHaveDelayed(saleAt: end) == delays)
+            #expect(!stored.mayHaveDelayed(saleAt: later))
+            #expect(stored.applying(.lift(terms.kind), at: later) == stored)
+        }
+    }
+
     @Test("terms beyond their bounds are neither stored nor read")
     func bounds() {
         let wrong: [ControlTerms] = [

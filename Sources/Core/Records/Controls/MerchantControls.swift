@@ -40,6 +40,8 @@ public struct MerchantControls: Hashable, Sendable {
     public internal(set) var begun = BegunOrders()
     /// The end of the last hold, by real time.
     public private(set) var released: Timestamp?
+    /// The end of the last pause or daily volume, by real time.
+    private var resumed: Timestamp?
 
     public init() {}
 
@@ -52,6 +54,14 @@ public struct MerchantControls: Hashable, Sendable {
 
     public var dailyVolume: Money? {
         if case .dailyVolume(let amount)? = self[.dailyVolume]?.terms { amount } else { nil }
+    }
+
+    /// Whether a pause or a daily volume is in force.
+    public var limitsPayments: Bool { pausesPayments || dailyVolume != nil }
+
+    /// Whether a control may have filled the queue, so that a sale has aged on its device.
+    public func mayHaveDelayed(saleAt time: Timestamp) -> Bool {
+        limitsPayments || resumed.map { time <= $0 } == true
     }
 
     public var reserveTerms: ReserveTerms {
@@ -81,6 +91,7 @@ public struct MerchantControls: Hashable, Sendable {
         case .lift(let kind):
             next.all.removeAll { $0.terms.kind == kind }
             if kind == .hold, holdsPayouts { (next.begun, next.released) = (BegunOrders(), now) }
+            if limitsPayments, !next.limitsPayments { next.resumed = now }
         }
         return next
     }
@@ -107,11 +118,12 @@ extension BegunOrders: BinaryCodable {
 }
 
 extension MerchantControls: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.fields(all, begun, released) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(all, begun, released, resumed) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         all = try reader.field()
         begun = try reader.field()
         released = try reader.field()
+        resumed = try reader.field()
     }
 }

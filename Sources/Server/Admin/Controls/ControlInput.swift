@@ -85,30 +85,11 @@ package struct ControlInput: AdminInput {
         let before = controls[kind]?.terms
         let scope = action.isDefault ? "for new merchants, " : ""
         guard let terms else {
-            let gates = [ControlKind.pause, .dailyVolume].filter { controls[$0] != nil }
-            if let merchant, gates == [kind] { try await checkQueue(of: merchant, on: node) }
             let words = before.map { "this ends: \($0.words)" } ?? "no \(control) is set"
             return (.lift(kind), scope + words)
         }
         let earlier = before.flatMap { $0 == terms ? nil : " (before: \($0.words))" } ?? ""
         return (.set(terms, reason: reason), scope + terms.words + earlier)
-    }
-
-    /// Well below the bound of a merchant's offline queue, as it shares its shard's with others.
-    private static let longQueueCount: Int64 = 1000
-
-    /// Sales that a full queue has left on their devices outlast their age only under a control.
-    private func checkQueue(of merchant: String, on node: Node) async throws(AdminError) {
-        let id = try MerchantID(parameter: merchant)
-        guard let count = await ControlStore(node).queuedCount(of: id) else {
-            throw .silentMerchant
-        }
-        guard count >= Self.longQueueCount else { return }
-        throw AdminError(
-            409,
-            "\(count) offline payments of this merchant wait, and further ones on its devices "
-                + "could be refused as too old: set a daily-volume that admits them all, lift any "
-                + "pause, and lift the daily-volume once the devices have uploaded")
     }
 
     private func present(on node: Node) async throws(AdminError) -> MerchantControls {

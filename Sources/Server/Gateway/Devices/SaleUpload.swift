@@ -64,10 +64,9 @@ struct SaleUpload {
 
     private func receive(of device: Device) async -> CommandReply {
         var terms = await shard.replica.offlineSettings(of: device.owner).terms
-        // A control may have filled the queue, so that the sale has aged on its device. The bound
-        // ends one that no node can decrypt, which blocks its till.
+        // The bound ends a sale that no node can decrypt, which blocks its till.
         if let controls = await shard.replica.account(context.merchant)?.controls,
-            controls.pausesPayments || controls.dailyVolume != nil
+            controls.mayHaveDelayed(saleAt: sale.header.storedAt)
         {
             terms.ageSecondsMax = 30 * 86_400
         }

@@ -44,20 +44,6 @@ package actor ControlStore: NodePart {
         await node.perform(.edit(.changeDefault(change)), of: .operators, by: maker).record != nil
     }
 
-    /// The payments in the longer offline queue of the two modes. Nil when the shard does not
-    /// answer.
-    package func queuedCount(of merchant: MerchantID) async -> Int64? {
-        var count: Int64 = 0
-        for isLive in [true, false] {
-            let asker = MerchantAsker(merchant: merchant, isLive: isLive)
-            guard
-                case .success(let found) = await router.ask(.offline, by: asker, deadline: deadline)
-            else { return nil }
-            count = max(count, found.count)
-        }
-        return count
-    }
-
     /// The payouts that a hold names, as far as they are still stored. Nil when the shard does not
     /// answer.
     package func begunOrders(of account: Account) async -> [Payout]? {
