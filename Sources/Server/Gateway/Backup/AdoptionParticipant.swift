@@ -25,7 +25,7 @@ struct AdoptionParticipant: PaymentParticipant {
         }
         let rule = lost.rule(for: .request, of: payment.mode, uploading: sale)
         guard rule.age != .new, let instrument = method?.instrument else { return nil }
-        let charges = await lost.charges(like: payment, paying: instrument)
+        let charges = await lost.charges(like: payment, paying: instrument, isOfDevice: sale != nil)
         let verdict = rule.verdict(on: ChargeClues(of: payment, paying: instrument), among: charges)
         return if case .same(let charge) = verdict { charge.id } else { nil }
     }

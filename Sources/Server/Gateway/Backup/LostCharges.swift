@@ -96,11 +96,20 @@ package struct LostCharges {
 
     /// The last with a request's amount and digits. Zeros count as the digits of a card that ends
     /// in them, as a row does not tell them from unknown ones.
-    func charges(like payment: Payment, paying instrument: Instrument) async -> [ChargeClues] {
+    func charges(like payment: Payment, paying instrument: Instrument, isOfDevice: Bool) async
+        -> [ChargeClues]
+    {
         let (amount, digits) = (payment.terms.amount, instrument.lastFour)
-        guard let id = await replica.adopted(.charge(amount, digits: digits, payment.mode)) else {
-            return []
+        var last = await replica.adopted(.charge(amount, digits: digits, payment.mode))
+        // A device's refusal is final, and a processor's zeros are no digits: the sale's turn
+        // judges that charge, as for any card. It may have replaced a host's in the row.
+        if isOfDevice, digits == LastFour.blank, let id = last,
+            let charge = await replica.payment(id),
+            ChargeClues(charged: charge).source == .processor
+        {
+            last = await replica.adopted(.last(.alike(amount, digits: digits, payment.mode)))
         }
+        guard let id = last else { return [] }
         var lost = ChargeClues(
             id: id, owner: payment.mode, amount: amount, digits: LastFour(digits))
         lost.madeFor = id

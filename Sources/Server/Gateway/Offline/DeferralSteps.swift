@@ -5,7 +5,6 @@ import Links
 package import Payments
 import Primitives
 package import Records
-import Vault
 
 /// The decisions that begin a deferral and send it. Callers hold the payment's lane, and report
 /// its committed state to the queue. Loop only.
@@ -71,7 +70,7 @@ struct DeferralSteps {
         // Nor does a device's sale that an operator's control may be keeping back.
         if let sale = await shard.replica.payment(id), sale.isDeferred, sale.offline?.device != nil,
             let controls = await shard.replica.account(sale.merchant)?.controls,
-            controls.pausesPayments || controls.dailyVolume != nil
+            controls.limitsPayments
         {
             return .deferral(.extend)
         }
@@ -88,26 +87,10 @@ struct DeferralSteps {
     ) async -> RepeatVerdict {
         let (lost, own) = (LostCharges(shard), ChargeClues(deferred: payment))
         let rule = lost.rule(for: claimant, deferral, of: payment)
-        /// Those adopted under the first id that `PaymentIdentity` derives for a device's sale.
-        func forerunners() async -> [Payment] {
-            guard shard.onLoop({ $0.openedAt }) != nil, let sale = payment.offline,
-                let device = sale.device
-            else { return [] }
-            var seed = ByteWriter()
-            seed.fields("sunny payment id 1", payment.merchant, payment.isLive)
-            seed.fields(1, device, sale.number)
-            let digits = sha256Digest(of: seed.bytes + [0]).map { Base62.alphabet[Int($0) % 62] }
-            let text = Array(payment.merchant.stem.text.utf8.prefix(3)) + digits
-            guard let stem = IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount)),
-                let first = await shard.replica.payment(PaymentID(stem: stem)), first.isAdopted,
-                first.id != payment.id
-            else { return [] }
-            return await [first, lost.standIn(of: first)].compactMap { $0 }
-        }
         // Money is adopted before its window closes, so the window is read first.
         let awaitsRecords = shard.window.mayLackAttempts(of: payment.mode)
-        let earlier = await forerunners()
-        for one in earlier where one.amountReceived > 0 && one.captureEffect?.isOpen != true {
+        let earlier = await PaymentIdentity(shard: shard, owner: payment.mode).adopted(for: payment)
+        for one in earlier where one.isSurelyPaid {
             return .same(ChargeClues(charged: one, madeFor: payment.id))
         }
         // A refused capture may have met the original's, which only the records tell.
@@ -170,7 +153,7 @@ struct DeferralSteps {
         if payment.offline?.device != nil, case let now = shard.clock.now(isLive: payment.isLive),
             deferral.expires <= now.advanced(byMilliseconds: 3_600_000),
             let controls = await shard.replica.account(payment.merchant)?.controls,
-            controls.pausesPayments || controls.dailyVolume != nil
+            controls.limitsPayments
         {
             return .deferral(.extend)
         }

@@ -131,6 +131,9 @@ struct PaymentCommands {
             if new.needsCharge { order.deferral = .forbidden }
             let reply = await run(&order)
             guard case .failure(.adopted(id)) = reply else { return reply }
+            // It was adopted just now, perhaps as a closed hold. A device's refusal is final, so
+            // `PaymentIdentity` has to judge its next upload.
+            if new.presence?.offline?.device != nil { return .failure(.unavailable) }
             return await refuse(new, asRetryOf: id)
         }
     }

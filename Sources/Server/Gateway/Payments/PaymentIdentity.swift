@@ -25,19 +25,25 @@ struct PaymentIdentity {
     {
         let slot = owner.merchant.stem.slot
         if let seed = seed(of: new, claim) {
+            var unpaid: [Payment] = []
             for use in 0..<Self.useCountMax {
-                let id = Self.id(in: owner.merchant, of: seed + [UInt8(use)])
-                guard let earlier = await shard.replica.payment(id) else { return id }
+                let id = derivedID(from: seed, use: use)
+                guard let earlier = await shard.replica.payment(id) else {
+                    // Each restore may have adopted a hold of the sale. Only one may be captured.
+                    if !unpaid.isEmpty, unpaid.allSatisfy({ $0.amountReceived == 0 }) {
+                        _ = await LostHold(shard: shard)
+                            .capture(derivedID(from: seed, use: use - 1), of: new.terms.amount)
+                    }
+                    return id
+                }
                 // The original may have closed an adopted hold, and a device uploads only once. So
                 // the next id keeps its card, until `DeferralSteps` sees the capture's outcome.
-                if use == 0, claim.isMinted, earlier.isAdopted,
-                    case let other = await LostCharges(shard).standIn(of: earlier),
-                    [earlier, other ?? earlier].allSatisfy({
-                        $0.amountReceived == 0 || $0.captureEffect?.isOpen == true
-                    })
-                {
-                    _ = await LostHold(shard: shard).capture(id, of: new.terms.amount)
-                    continue
+                if claim.isMinted, earlier.isAdopted {
+                    let found = await withStandIn(earlier)
+                    if !found.contains(where: { $0.isSurelyPaid }) {
+                        unpaid += found
+                        continue
+                    }
                 }
                 if await repeats(earlier, isOfDevice: claim.isMinted, at: now) {
                     throw AdoptedPayment(id: id)
@@ -47,29 +53,56 @@ struct PaymentIdentity {
         return PaymentID(stem: IdentifierStem(slot: slot, at: now, random: shard.random))
     }
 
+    /// The payments that restores have adopted under the other ids of a device's sale.
+    func adopted(for payment: Payment) async -> [Payment] {
+        guard shard.onLoop({ $0.openedAt }) != nil, let seed = seed(ofSale: payment.offline) else {
+            return []
+        }
+        var found: [Payment] = []
+        for use in 0..<Self.useCountMax {
+            let id = derivedID(from: seed, use: use)
+            if id == payment.id { continue }
+            guard let other = await shard.replica.payment(id) else { break }
+            if other.isAdopted { found += await withStandIn(other) }
+        }
+        return found
+    }
+
+    private func withStandIn(_ payment: Payment) async -> [Payment] {
+        guard let other = await LostCharges(shard).standIn(of: payment) else { return [payment] }
+        return [payment, other]
+    }
+
     /// The key's digest is keyed by the keyring, which a restored copy shares with its original.
     /// Of the parameters only the amount counts: a card that is saved again has another id.
     private func seed(of new: NewPayment, _ claim: IdempotencyClaim) -> [UInt8]? {
         guard shard.routing.directory.hasProcessor(isLive: owner.isLive),
             shard.host.clusterVersion.supports(.derivedKeys)
         else { return nil }
-        var writer = ByteWriter()
-        writer.fields("sunny payment id 1", owner.merchant, owner.isLive)
-        if !claim.isMinted {
-            let amount = new.terms.amount
-            writer.fields(0, claim.keyDigest, amount.minorUnits, amount.currency.code)
-        } else if let sale = new.presence?.offline, let device = sale.device {
-            // `DeferralSteps` derives the same id.
-            writer.fields(1, device, sale.number)
-        } else {
-            return nil
-        }
+        if claim.isMinted { return seed(ofSale: new.presence?.offline) }
+        let amount = new.terms.amount
+        var writer = seedStart()
+        writer.fields(0, claim.keyDigest, amount.minorUnits, amount.currency.code)
         return writer.bytes
     }
 
-    private static func id(in merchant: MerchantID, of seed: [UInt8]) -> PaymentID {
-        let digits = sha256Digest(of: seed).map { Base62.alphabet[Int($0) % 62] }
-        let text = Array(merchant.stem.text.utf8.prefix(3)) + digits
+    private func seed(ofSale sale: OfflineFacts?) -> [UInt8]? {
+        guard let sale, let device = sale.device else { return nil }
+        var writer = seedStart()
+        writer.fields(1, device, sale.number)
+        return writer.bytes
+    }
+
+    private func seedStart() -> ByteWriter {
+        var writer = ByteWriter()
+        writer.fields("sunny payment id 1", owner.merchant, owner.isLive)
+        return writer
+    }
+
+    private func derivedID(from seed: [UInt8], use: Int) -> PaymentID {
+        let bytes = seed + [UInt8(use)]
+        let digits = sha256Digest(of: bytes).map { Base62.alphabet[Int($0) % 62] }
+        let text = Array(owner.merchant.stem.text.utf8.prefix(3)) + digits
         return PaymentID(stem: IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount))!)
     }
 
@@ -81,6 +114,11 @@ struct PaymentIdentity {
         let charges = await lost.charges(under: earlier)
         return lost.rule(for: .key, of: owner).verdict(on: own, among: charges) != .send
     }
+}
+
+extension Payment {
+    /// Whether it has money, and no capture that awaits its answer.
+    var isSurelyPaid: Bool { amountReceived > 0 && captureEffect?.isOpen != true }
 }
 
 struct AdoptedPayment: Error {
