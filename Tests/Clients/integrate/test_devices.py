@@ -226,7 +226,9 @@ def test_a_sale_that_a_processor_may_have_charged_waits_for_an_operator(site: Si
     with running_processor("stripe", site.folder / "stripe") as processor:
         original = cluster_at(site, processor)
         device = Device(original.base, original.key).allow()
-        sales = [device.sale(amount) for amount in (450, 450, 700)]
+        # The adopted charge has zeros for its unknown digits, which must not count as this card's.
+        zeros = CARD | {"card[number]": "4000001240000000"}
+        sales = [device.sale(450), device.sale(450, zeros), device.sale(700)]
         backup = original.back_up()
         charge_and_die(original, device, sales[0])
         processor.control("settle")

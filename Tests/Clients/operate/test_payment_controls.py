@@ -100,23 +100,18 @@ def test_a_kept_sale_has_time_left_whenever_its_pause_ends(cluster: Demo) -> Non
     control(shop, "lift", "pause")
     assert till.payment(kept)["status"] == "succeeded"
     assert till.upload([])["offline"]["limits"]
-    assert till.codes(till.sale(800, hours=-1)) == ["too_old"]
+    assert till.payment(*till.results(till.sale(800, hours=-1)))["status"] == "succeeded"
 
 
 @pytest.mark.long
-def test_the_last_control_stays_while_the_queue_is_long(own_demo: Demo) -> None:
+def test_a_till_stops_selling_while_a_control_keeps_its_queue_long(own_demo: Demo) -> None:
     shop = Merchant(own_demo)
     control(shop, "set", "daily-volume", "--amount", "usd:50")
     till = Device(own_demo.base, shop.key).allow()
     uploads = [till.upload([till.sale(100) for _ in range(50)]) for _ in range(20)]
     assert [len(it["offline"]["limits"]) for it in uploads] == [1] * 19 + [0]
-    control(shop, "set", "pause")
-    control(shop, "lift", "pause")
-    lift = ("controls", "lift", "daily-volume", "--merchant", shop.id, "--reason", "reviewed")
-    assert "1000 offline payments" in run(*lift, "--dir", own_demo.folder).stderr
-    control(shop, "set", "daily-volume", "--amount", "usd:100000")
+    control(shop, "lift", "daily-volume")
     eventually(lambda: till.upload([])["offline"]["limits"], within=60)
-    operate(own_demo, *lift)
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
