@@ -22,6 +22,8 @@ final class NodeService: RoleService {
 
     /// The wait of a drained node for its removal, which takes a round trip and a sync.
     private static let removalWaitMax = Duration.seconds(10)
+    /// The topology's leader delays a removal no longer.
+    private static let archiveWaitMax = Duration.seconds(60)
 
     init(
         _ process: NodeProcess, supervision: SupervisionOptions, logger: Logger
@@ -72,6 +74,7 @@ final class NodeService: RoleService {
         var status = await listeners.run()
         if drain.hasBegun {
             drain.end()
+            await process.node.awaitFormerReplicas(for: Self.archiveWaitMax)
             // The removal ends the process.
             await process.node.pause(for: Self.removalWaitMax)
             process.halt.haltForGood(

@@ -2,6 +2,7 @@ public import Cluster
 import Environment
 import Gateway
 public import Primitives
+import Recovery
 public import Topology
 
 /// The cluster as one node sees it at this moment.
@@ -97,12 +98,24 @@ extension Node {
         }
     }
 
-    /// Lets removed nodes, this one among them, answer their requests before they lose their peers.
+    /// Lets removed nodes, this one among them, answer their requests and archive their last
+    /// entries before they depart.
     ///
     /// - Parameter drain: begins to end this node's requests, and is true until all have ended.
     package func drainWhenRemoved(by drain: @escaping @Sendable () -> Bool) async {
-        await pages.use(drain: drain)
+        await pages.use(drain: { [router] in
+            let isArchiving = router.onLoop { $0.hurryFormerReplicas() }
+            return drain() || isArchiving
+        })
         await keeper.awaitDrains { [pages] in await pages.page(PeerPages.drainPage, of: $0) != nil }
+    }
+
+    /// Returns once this node's former replicas have archived their entries, or after this time.
+    package func awaitFormerReplicas(for time: Duration) async {
+        let end = loop.now + time
+        while loop.now < end, await router.hurryFormerReplicas() {
+            await loop.sleep(for: .milliseconds(100))
+        }
     }
 
     /// The names of revoked operators, as far as this node has heard.

@@ -78,8 +78,8 @@ package actor Archiver: LoopActor {
 
     /// The longest delay of a revocation or an erasure, and of a new leader's first round.
     private static let tick = Duration.milliseconds(250)
-    /// The longest pause between two rounds while work from before a start waits for one.
-    private static let startPause = Duration.seconds(1)
+    /// The longest pause between two rounds while the start gate or a removal waits for one.
+    private static let awaitedPause = Duration.seconds(1)
     private static let entryCountMax = 8192
 
     package init(_ shared: NodeArchiver, at place: MerchantShard) {
@@ -114,7 +114,7 @@ package actor Archiver: LoopActor {
                 guard await service?.takeUrgency() == true || loop.now >= nextRoundAt else {
                     continue
                 }
-                let pause = isAwaited ? min(Self.startPause, parts.interval) : parts.interval
+                let pause = isAwaited ? min(Self.awaitedPause, parts.interval) : parts.interval
                 nextRoundAt = loop.now + (!node.version.supports(.backups) ? .zero : pause)
                 await runRound(gateway)
                 if !place.isWatched, beginRest() { return }
@@ -160,6 +160,15 @@ package actor Archiver: LoopActor {
         isStopped = true
         if gateway != nil, isAwake, lag < .seconds(1) { await runRound(gateway) }
     }
+
+    /// Whether this is a former replica with entries that the archive may lack. The new replicas
+    /// may have got them only in a snapshot.
+    var owesEntries: Bool {
+        !replica.host.isReplica && replica.host.onLoop { ($0.archivedIndex ?? .max) < $0.applied }
+    }
+
+    /// Brings the next round forward, as the node's removal waits for it.
+    func hurry() { nextRoundAt = min(nextRoundAt, loop.now + Self.awaitedPause) }
 
     /// Whether the start gate waits for this shard. A copy may lack a split's child.
     private var isAwaited: Bool {
@@ -227,7 +236,7 @@ package actor Archiver: LoopActor {
         max(stamp.advanced(byMilliseconds: parts.retention + 3_600_000), base ?? stamp)
     }
 
-    private func follow() async {
+    func follow() async {
         /// A release may replace all replicas within an interval, so that no other has the entries.
         func archiveRest(after known: LogIndex, through applied: LogIndex) async throws {
             guard known < applied, case let catalog = await replica.catalog(),

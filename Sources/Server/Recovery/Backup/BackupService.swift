@@ -100,12 +100,25 @@ extension ShardGateway {
 
 extension GatewayRouter {
     /// Archives the last entries of the shards that are led here, as their next leader may end too.
+    /// Those of former replicas follow, as this node may never start again.
     package func stopArchiving() async {
         let end = loop.now + .seconds(5)
         for shard in shards {
             guard let archiver = shard.archiver else { continue }
             await within(end, else: ()) { await archiver.stop(await shard.serving.server) }
         }
+        for archiver in owingArchivers { await within(end, else: ()) { await archiver.follow() } }
+    }
+
+    /// Hurries the former replicas that have entries to archive; false once there are none.
+    package func hurryFormerReplicas() -> Bool {
+        let owing = owingArchivers
+        for archiver in owing { archiver.onLoop { $0.hurry() } }
+        return !owing.isEmpty
+    }
+
+    private var owingArchivers: [Archiver] {
+        shards.compactMap { $0.archiver }.filter { one in one.onLoop { $0.owesEntries } }
     }
 
     package func ask(_ ask: BackupAsk, of place: Int) async -> BackupAnswer {
