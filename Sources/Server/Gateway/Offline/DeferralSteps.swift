@@ -89,16 +89,10 @@ struct DeferralSteps {
         let rule = lost.rule(for: claimant, deferral, of: payment)
         // Money is adopted before its window closes, so the window is read first.
         let awaitsRecords = shard.window.mayLackAttempts(of: payment.mode)
-        let earlier = await PaymentIdentity(shard: shard, owner: payment.mode).adopted(for: payment)
-        for one in earlier where one.isSurelyPaid {
-            return .same(ChargeClues(charged: one, madeFor: payment.id))
-        }
-        // A refused capture may have met the original's, which only the records tell.
-        if earlier.contains(where: { $0.statusName != .canceled })
-            || !earlier.isEmpty && awaitsRecords
-        {
-            return .wait
-        }
+        let identity = PaymentIdentity(shard: shard, owner: payment.mode)
+        let earlier = AdoptedSale(await identity.adopted(for: payment))
+        if let paid = earlier.paid { return .same(ChargeClues(charged: paid, madeFor: payment.id)) }
+        if earlier.mayBePaid(awaitingRecords: awaitsRecords) { return .wait }
         var charges = await lost.charges(naming: payment)
         let first = rule.verdict(on: own, among: charges)
         guard first == .send, rule.age != .new else { return first }

@@ -29,8 +29,7 @@ struct PaymentIdentity {
             for use in 0..<Self.useCountMax {
                 let id = derivedID(from: seed, use: use)
                 guard let earlier = await shard.replica.payment(id) else {
-                    // Each restore may have adopted a hold of the sale. Only one may be captured.
-                    if !unpaid.isEmpty, unpaid.allSatisfy({ $0.amountReceived == 0 }) {
+                    if AdoptedSale(unpaid).admitsCapture {
                         _ = await LostHold(shard: shard)
                             .capture(derivedID(from: seed, use: use - 1), of: new.terms.amount)
                     }
@@ -40,7 +39,7 @@ struct PaymentIdentity {
                 // the next id keeps its card, until `DeferralSteps` sees the capture's outcome.
                 if claim.isMinted, earlier.isAdopted {
                     let found = await withStandIn(earlier)
-                    if !found.contains(where: { $0.isSurelyPaid }) {
+                    if AdoptedSale(found).paid == nil {
                         unpaid += found
                         continue
                     }
@@ -114,11 +113,6 @@ struct PaymentIdentity {
         let charges = await lost.charges(under: earlier)
         return lost.rule(for: .key, of: owner).verdict(on: own, among: charges) != .send
     }
-}
-
-extension Payment {
-    /// Whether it has money, and no capture that awaits its answer.
-    var isSurelyPaid: Bool { amountReceived > 0 && captureEffect?.isOpen != true }
 }
 
 struct AdoptedPayment: Error {
