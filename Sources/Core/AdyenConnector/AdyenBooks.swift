@@ -35,17 +35,31 @@ extension AdyenConnector: ProcessorBooks {
         return try AdyenReport.batch(number, in: text, isFormer: isFormer)
     }
 
+    public func dailyReport(of day: CivilDay, send: Send) async throws(BooksFault) -> [BookLine]? {
+        let date = day.description.split(separator: "-").joined(separator: "_")
+        guard let text = try await download("payments_accounting_report", date, send) else {
+            return nil
+        }
+        return try AdyenReport.orders(in: text)
+    }
+
     public func submit(_ evidence: DisputeEvidence, send: Send) async throws(BooksFault) {
         try await AdyenDefense(evidence).submit(send)
     }
 
     private func report(_ number: Int, _ send: Send) async throws(BooksFault) -> [UInt8]? {
-        let path = "/\(WebCall.accountGap)/settlement_detail_report_batch_\(number).csv"
+        try await download("settlement_detail_report_batch", "\(number)", send)
+    }
+
+    private func download(_ kind: String, _ name: String, _ send: Send) async throws(BooksFault)
+        -> [UInt8]?
+    {
+        let path = "/\(WebCall.accountGap)/\(kind)_\(name).csv"
         let answer = try await send(AdyenCall.report.call("GET", path))
         switch answer.status {
         case 200: return answer.body
         case 404: return nil
-        default: throw .unavailable("status \(answer.status) for report \(number)")
+        default: throw .unavailable("status \(answer.status) for report \(name)")
         }
     }
 }

@@ -2,7 +2,7 @@ import Connectors
 import Payments
 import Primitives
 
-/// One entry of a settlement details report. Its amounts are in major units.
+/// One entry of a report. Its amounts are in major units.
 struct AdyenReportRow {
     enum Column: String, CaseIterable {
         case account = "Merchant Account"
@@ -30,6 +30,30 @@ struct AdyenReportRow {
         var isRequired: Bool { self != .zone && !Self.fees.contains(self) }
     }
 
+    /// The columns of one kind of report.
+    struct Layout {
+        let title: String
+        let columns: [Column]
+        let otherNames: [Column: String]
+
+        static let settlement = Layout(
+            title: "settlement details", columns: Column.allCases, otherNames: [:])
+        static let accounting = Layout(
+            title: "payment accounting",
+            columns: [
+                .pspReference, .reference, .created, .zone, .type, .modification,
+                .modificationReference, .grossCurrency, .grossCredit,
+            ],
+            otherNames: [
+                .created: "Booking Date", .type: "Record Type",
+                .modification: "Modification Psp Reference", .grossCurrency: "Payment Currency",
+                .grossCredit: "Captured (PC)",
+            ])
+
+        func name(of column: Column) -> String { otherNames[column] ?? column.rawValue }
+    }
+
+    let layout: Layout
     let line: Int
     let fields: [String]
     let places: [Column: Int]
@@ -63,10 +87,16 @@ struct AdyenReportRow {
     }
 
     func fault(_ column: Column, _ expected: String) -> BooksFault {
-        .unreadable("line \(line), \(column.rawValue): expected \(expected)")
+        .unreadable("line \(line), \(layout.name(of: column)): expected \(expected)")
     }
 
     private var created: WrittenTime? { try? WrittenTime(self[.created]) }
+
+    private var at: Timestamp? {
+        Self.zones[self[.zone]].flatMap {
+            created?.clock == nil ? nil : created?.instant(minutesAhead: $0 * 60)
+        }
+    }
 
     /// In the account's time zone.
     func day() throws(BooksFault) -> CivilDay {
@@ -82,9 +112,6 @@ struct AdyenReportRow {
         let net = try amount(.netCurrency, debit: .netDebit, credit: .netCredit)
         // That of a payout reads "TX123456789XT batch 4, Shop".
         let id = String(self[.modification].prefix { $0 != " " })
-        let at = Self.zones[self[.zone]].flatMap {
-            created?.clock == nil ? nil : created?.instant(minutesAhead: $0 * 60)
-        }
         if isFormer, Self.laterTypes.contains(type) {
             return BookLine(.other, id: id, net: net, at: at)
         }
@@ -104,6 +131,20 @@ struct AdyenReportRow {
         }
         return BookLine(
             kind, reference: reference(of: kind), id: id, gross: gross, net: net, fee: fee,
+            attemptID: ProcessorFacts(id: self[.pspReference])?.id, at: at)
+    }
+
+    /// Nil unless a row of the accounting report sends our capture or refund to an acquirer.
+    func order() throws(BooksFault) -> BookLine? {
+        let kinds: [String: BookLine.Kind] = ["sentforsettle": .capture, "sentforrefund": .refund]
+        guard let kind = kinds[self[.type].lowercased()], let own = reference(of: kind) else {
+            return nil
+        }
+        guard !self[.grossCredit].isEmpty else { throw fault(.grossCredit, "an amount") }
+        let size = abs(try units(.grossCredit, of: .grossCurrency))
+        return BookLine(
+            kind, reference: own, id: self[.modification],
+            net: BookAmount(kind == .refund ? -size : size, self[.grossCurrency]),
             attemptID: ProcessorFacts(id: self[.pspReference])?.id, at: at)
     }
 

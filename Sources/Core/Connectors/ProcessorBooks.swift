@@ -33,6 +33,10 @@ public protocol ProcessorBooks: Sendable {
     /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
 
+    /// The captures and refunds that were ordered on a day of the account's time zone, whichever
+    /// acquirer settles them. Nil, the default, while there is no such report.
+    func dailyReport(of day: CivilDay, send: Send) async throws(BooksFault) -> [BookLine]?
+
     /// Whether a batch is a payout, so that none comes while the balance is not positive. False by
     /// default.
     var needsPositiveBalance: Bool { get }
@@ -77,6 +81,10 @@ extension ProcessorBooks {
 
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
     {
+        nil
+    }
+
+    public func dailyReport(of day: CivilDay, send: Send) async throws(BooksFault) -> [BookLine]? {
         nil
     }
 

@@ -1,4 +1,5 @@
 import Clearing
+import Links
 import Node
 import Primitives
 import Records
@@ -14,7 +15,7 @@ package struct DoubtEntry: Codable, Sendable {
     package let fromMilliseconds: Int64
     /// The records that will close it; left out once it is closed.
     package let awaits: String?
-    /// `adoption`, `records` or `operator`; left out while it is open in any shard.
+    /// `adoption`, `records`, `daily_reports` or `operator`; left out while any shard has it open.
     package let closedBy: String?
 
     package var isOpen: Bool { closedBy == nil }
@@ -34,10 +35,14 @@ package struct DoubtEntry: Codable, Sendable {
                 for one in found { obstacles[one.source] = one.detail }
             }
         }
-        return bySource.sorted { $0.key < $1.key }.map { DoubtEntry($0.value, obstacles[$0.key]) }
+        let external = node.links.allLinks.filter(\.hasExternalSettlement).map(\.name)
+        return bySource.sorted { $0.key < $1.key }.map { source, doubts in
+            let isExternal = external.contains(BookSource(source)?.link ?? source)
+            return DoubtEntry(doubts, obstacles[source], isExternal: isExternal)
+        }
     }
 
-    private init(_ doubts: [Doubt], _ obstacle: String?) {
+    private init(_ doubts: [Doubt], _ obstacle: String?, isExternal: Bool) {
         let open = doubts.filter(\.isOpen)
         let last = (open.isEmpty ? doubts : open).max { $0.until < $1.until } ?? doubts[0]
         let start = doubts.map(\.from).min() ?? last.from
@@ -49,6 +54,8 @@ package struct DoubtEntry: Codable, Sendable {
             case .numberedFiles:
                 "its \(last.isBank ? "statement" : "file") that closes \(last.lastDay)"
             case .foreignFiles, .statements: "its files of every day through \(last.lastDay)"
+            case .books where isExternal:
+                "its payment accounting reports of every day through \(last.localDays.upperBound)"
             case .books:
                 "its list, or a report whose captures have passed the opening, "
                     + "at the latest that of \(last.lastDay)"

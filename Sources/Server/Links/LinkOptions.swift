@@ -29,6 +29,8 @@ public struct LinkOptions: Sendable {
     public var wantsCardInAdvices = false
     /// Whether an attempt, capture or refund is in the archive before it is sent.
     public var archivesFirst = false
+    /// Whether another acquirer settles some payments, which the processor's batches then lack.
+    public var hasExternalSettlement = false
     /// The party that the processor pays, and whose credential is used.
     public var payee = Payee.gateway
     /// Whether the account is cleared for card numbers, as every ISO 8583 host's is.

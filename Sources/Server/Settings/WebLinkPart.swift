@@ -10,7 +10,7 @@ import WebWire
 enum WebLinkPart {
     static let keys = [
         "addresses", "authority", "paid_to", "card_numbers", "omit_parameters",
-        "requests_per_second",
+        "requests_per_second", "external_settlement",
     ]
 
     private enum PaidTo: String, CaseIterable {
@@ -42,6 +42,12 @@ enum WebLinkPart {
         let paidTo = try section.choice("paid_to", else: PaidTo.gateway)
         link.payee = paidTo == .merchant ? .merchant : .gateway
         link.takesCardNumbers = try section.flag("card_numbers", else: link.takesCardNumbers)
+        link.hasExternalSettlement = try section.flag("external_settlement", else: false)
+        if link.hasExternalSettlement, kind != "adyen" {
+            throw section.failure(
+                "external_settlement", "only a link of kind adyen has this setting",
+                remedy: "remove it")
+        }
         if section.has("omit_parameters") {
             let known = connector.abilities.parametersOnRequest
             let names = known.isEmpty ? "\(kind) has none" : known.joined(separator: ", ")
@@ -100,6 +106,10 @@ enum WebLinkPart {
             ("authority", web.authority.map { .text($0) }),
             ("paid_to", .text(link.payee == .merchant ? "merchant" : "gateway")),
             ("card_numbers", .flag(link.takesCardNumbers)),
+            (
+                "external_settlement",
+                link.hasExternalSettlement ? ConfigurationTree.flag(true) : nil
+            ),
             ("omit_parameters", omitted.isEmpty ? nil : .list(omitted)),
             ("requests_per_second", web.requestsPerSecond.map { .number($0) }),
         ]

@@ -122,6 +122,32 @@ import WebWire
         #expect(try await rows().map(\.net.units) == [985, -10, -975])
         #expect(!sandbox.act(.settleElsewhere, on: try other.pspReference))
     }
+
+    @Test("the accounting report of a past day has an external capture and its refund")
+    func accounting() async throws {
+        let purchase = try Purchase(at: sandbox)
+        try purchase.charge()
+        let (id, day) = (try purchase.pspReference, CivilDay(sandbox.now))
+        #expect(sandbox.act(.settleElsewhere, on: id))
+        #expect(sandbox.act(.refund(300), on: id))
+        let early = try await AdyenConnector().dailyReport(of: day) { sandbox.send($0) }
+        #expect(early == nil)
+        sandbox.pass(seconds: 86_400)
+        let report = try await AdyenConnector().dailyReport(of: day) { sandbox.send($0) }
+        let lines = try #require(report)
+        #expect(lines.map(\.kind) == [.capture, .refund])
+        #expect(lines.map(\.gross.units) == [2000, -300])
+        #expect(lines.allSatisfy { $0.attemptID == id })
+        // One is cut off in its last row, and one in its header.
+        for keepsHeader in [true, false] {
+            let cut = try? await AdyenConnector().dailyReport(of: day) { call in
+                let body = sandbox.send(call).body
+                let count = keepsHeader ? body.count - 30 : 100
+                return WebAnswer(to: call.name, status: 200, body: Array(body.prefix(count)))
+            }
+            #expect(cut == nil)
+        }
+    }
 }
 
 extension Purchase {

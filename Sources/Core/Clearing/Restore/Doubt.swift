@@ -24,6 +24,8 @@ public struct Doubt: Hashable, Sendable {
         /// A journal, list or folder that was read before the opening.
         case adoption
         case records
+        /// Records that also have the money which another acquirer settles. From version 26 on.
+        case dailyReports = "daily_reports"
         case `operator`
     }
 
@@ -100,6 +102,13 @@ public struct Doubt: Hashable, Sendable {
         // Adyen's pass-through payout spreads a day's sales over the next six, in its time zone.
         case .books: day.advanced(by: 7)
         }
+    }
+
+    /// The days that it touches in any time zone, by the real clock or that of the mode.
+    public var localDays: ClosedRange<CivilDay> {
+        let first = from.advanced(byMilliseconds: -Self.marginMilliseconds - 12 * 3_600_000)
+        let last = max(from, end).advanced(byMilliseconds: Self.marginMilliseconds + 14 * 3_600_000)
+        return CivilDay(first)...CivilDay(last)
     }
 
     /// Whether the files that a shard has read pass the window's end.

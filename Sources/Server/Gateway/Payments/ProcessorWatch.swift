@@ -54,13 +54,13 @@ struct ProcessorWatch {
     /// Ends an attempt whose key was used, once the records tell. Those that have its first use
     /// end it themselves, unless they came while it was pending.
     private func awaitFirstUse(after pause: Duration) {
-        // Reports lack the charges that another acquirer settles, so their silence is no proof.
+        // Batches lack the charges that another acquirer settles, so their silence is no proof.
         // False until the break for that is stored.
         @Sendable func warn(of attempt: Attempt, _ payment: Payment) async -> Bool {
             let (link, name) = (attempt.trace.link, "\(id):unreported")
             let merchant = attempt.arrangement?.payee == .merchant ? payment.merchant : nil
             guard let doubt = shard.window["\(BookSource(link: link, merchant: merchant))"],
-                !doubt.hasAllAttempts,
+                !doubt.hasAllAttempts, doubt.closer != .dailyReports,
                 let books = shard.routing.directory.connector(of: link) as? any ProcessorBooks,
                 books.hasNumberedReports, await shard.replica.clearingBreak(name) == nil
             else { return true }

@@ -156,7 +156,8 @@ actor BookReader: LoopActor {
         let window = await WindowReader(client, view, places: places.filter { !known.contains($0) })
         certain[client.source, default: []].formUnion(window.certain)
         do {
-            if try await !window.readList() || !window.hasAllAnswers { isUnfinished = true }
+            let isRead = try await window.read(at: loop.wallTime, in: directory.clusterVersion)
+            if !isRead || !window.hasAllAnswers { isUnfinished = true }
         } catch {
             hasFailed = true
             log("its list is \(error)", client.source, number: 0)

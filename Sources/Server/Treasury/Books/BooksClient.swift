@@ -121,6 +121,10 @@ package struct BooksClient: Sendable {
         return lines.sorted { ($0.at ?? since, $0.kind.turn) < ($1.at ?? since, $1.kind.turn) }
     }
 
+    func dailyReport(of day: CivilDay) async throws(BooksFault) -> [BookLine]? {
+        try await books.dailyReport(of: day, send: send)?.filter(\.isWithinBounds)
+    }
+
     var needsPositiveBalance: Bool { books.needsPositiveBalance }
 
     func unpaidBalances() async throws(BooksFault) -> [UnpaidBalance] {

@@ -3,11 +3,12 @@ import Cluster
 import Connectors
 import Environment
 import Gateway
+import Links
 import Primitives
 import Topology
 
-/// Closes restored shards' doubts about one account at a processor, by its list or by a batch.
-/// Each step may be repeated. Loop only.
+/// Closes restored shards' doubts about one account at a processor, by its list, its daily reports
+/// or a batch. Each step may be repeated. Loop only.
 struct WindowReader {
     private let client: BooksClient
     private let view: ShardView
@@ -35,9 +36,52 @@ struct WindowReader {
         hasAllAnswers = doubts.count + certain.count == places.count
     }
 
-    /// Has the shards adopt the window's part of the processor's list, where it has one. False
-    /// when a shard has not answered.
-    func readList() async throws(BooksFault) -> Bool {
+    /// False when a shard has not answered.
+    func read(at now: Timestamp, in version: ClusterVersion) async throws(BooksFault) -> Bool {
+        guard client.link.hasExternalSettlement else { return try await readList() }
+        return try await readDays(
+            at: now, as: version.supports(.adoptionFacts) ? .dailyReports : .records)
+    }
+
+    /// Has the shards adopt the daily reports of the window. They are large, so none is read
+    /// until the last one is there or overdue.
+    private func readDays(at now: Timestamp, as closer: Doubt.Closer) async throws(BooksFault)
+        -> Bool
+    {
+        guard let oldest = doubts.values.min(by: { $0.from < $1.from }),
+            let newest = doubts.values.max(by: { $0.end < $1.end })
+        else { return true }
+        let (first, last) = (oldest.localDays.lowerBound, newest.localDays.upperBound)
+        let isOverdue = CivilDay(now.advanced(byMilliseconds: newest.lead)) > last.advanced(by: 2)
+        let closing = try await client.dailyReport(of: last)
+        guard closing != nil || isOverdue else { return true }
+        let start = oldest.from.advanced(byMilliseconds: -Doubt.marginMilliseconds)
+        var lines: [BookLine] = []
+        var missing: CivilDay?
+        for offset in 0...(last.number - first.number) {
+            let day = first.advanced(by: offset)
+            var report = closing
+            if day < last { report = try await client.dailyReport(of: day) }
+            if let report {
+                lines += report.filter { ($0.at ?? start) >= start }
+            } else if missing == nil {
+                missing = day
+            }
+            guard day == last || lines.count >= ProcessorBatch.lineCountMax else { continue }
+            lines.sort { $0.kind.turn < $1.kind.turn }
+            guard await give(ProcessorRecord.all(in: lines, of: client.source)) else {
+                return false
+            }
+            lines = []
+        }
+        if let missing { throw .unavailable("the daily report of \(missing) is missing") }
+        var isDone = true
+        for place in doubts.keys.sorted() { isDone = await close(at: place, by: closer) && isDone }
+        return isDone
+    }
+
+    /// Has the shards adopt the window's part of the processor's list, where it has one.
+    private func readList() async throws(BooksFault) -> Bool {
         guard let from = doubts.values.map(\.from).min(), let end = doubts.values.map(\.end).max()
         else { return true }
         let last = end.advanced(byMilliseconds: Doubt.marginMilliseconds)
@@ -73,6 +117,7 @@ struct WindowReader {
 
     /// Follows a batch that a shard has read to its end.
     func passed(_ batch: ProcessorBatch, at place: Int) async {
+        guard !client.link.hasExternalSettlement else { return }
         if doubts[place]?.isCovered(by: batch) == true { _ = await close(at: place) }
     }
 
@@ -91,8 +136,8 @@ struct WindowReader {
         return true
     }
 
-    private func close(at place: Int) async -> Bool {
-        await ask(.window(.close(source: "\(client.source)", .records)), of: place) != nil
+    private func close(at place: Int, by closer: Doubt.Closer = .records) async -> Bool {
+        await ask(.window(.close(source: "\(client.source)", closer)), of: place) != nil
     }
 
     private func ask(_ ask: ClearingAsk, of place: Int) async -> ClearingAnswer? {

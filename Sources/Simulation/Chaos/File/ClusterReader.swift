@@ -128,6 +128,10 @@ enum ClusterReader {
             {
                 throw section.failure(key, "only an ISO 8583 host has it", remedy: "leave it out")
             }
+            if link.kind != .adyen, section.has("external_settlement") {
+                throw section.failure(
+                    "external_settlement", "only Adyen has it", remedy: "leave it out")
+            }
             if link.kind == .iso8583 {
                 if let key = ["live", "payee", "card_numbers"].first(where: section.has) {
                     throw section.failure(key, "only a processor has it", remedy: "leave it out")

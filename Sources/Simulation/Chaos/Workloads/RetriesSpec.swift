@@ -35,6 +35,7 @@ public enum RestoreStory: String, CaseIterable, Sendable {
     case captureOutlivesKey = "capture_outlives_key"
     case debitFallsDue = "debit_falls_due"
     case settledElsewhere = "settled_elsewhere"
+    case chargedElsewhere = "charged_elsewhere"
     case adoptedBetweenReaders = "adopted_between_readers"
 
     fileprivate var links: [ChaosCluster.AcquirerKind] {
@@ -42,7 +43,7 @@ public enum RestoreStory: String, CaseIterable, Sendable {
         case .lostFollowUps, .adoptedBetweenReaders: [.iso8583]
         case .amidPreparation: [.stripe]
         case .paidBetweenRestores, .refundSettlesLate: [.stripe, .pix]
-        case .captureOutlivesKey, .settledElsewhere: [.adyen]
+        case .captureOutlivesKey, .settledElsewhere, .chargedElsewhere: [.adyen]
         case .debitFallsDue: [.stripe, .sepa]
         }
     }

@@ -218,7 +218,7 @@ struct AdyenBatches: Sendable {
         ]
     }
 
-    private static func text(_ account: String, _ fields: [String]) -> String {
+    static func text(_ account: String, _ fields: [String]) -> String {
         ([account + "Company", account] + fields).map { field in
             field.utf8.contains { ",\"\r\n".utf8.contains($0) }
                 ? "\"\(field.map { $0 == "\"" ? "\"\"" : "\($0)" }.joined())\"" : field

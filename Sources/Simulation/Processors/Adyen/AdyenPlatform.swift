@@ -9,6 +9,7 @@ struct AdyenPlatform: Sendable {
     var links: [String: AdyenLink] = [:]
     var disputes: [AdyenDispute] = []
     var batches = AdyenBatches()
+    var accounting = AdyenAccounting()
     var tokens = AdyenTokenStore()
     /// The payments with a regional method, by their references.
     var payers: [String: Int] = [:]
@@ -131,6 +132,7 @@ struct AdyenPlatform: Sendable {
         let payment = payments[place]
         payments[place].state = .captured(capture)
         batches.add(.settled, payment, capture, turn)
+        accounting.add(capture, isRefund: false, of: payment, turn)
         guard let card = payment.card else { return }
         turn.lines.append(payment.line(.capture, capture))
         if card.failsCapture { later(.failCapture(payment: place), turn) }
@@ -158,6 +160,7 @@ struct AdyenPlatform: Sendable {
         refunds.append((place, refund))
         turn.lines.append(payment.line(.refund, refund))
         report(.refunded, payment, refund, &turn)
+        accounting.add(refund, isRefund: true, of: payment, turn)
         if payment.card?.card.aftermath == .refundIsPending {
             later(.tellRefund(payment: place, refund), turn)
         } else {
@@ -179,7 +182,7 @@ struct AdyenPlatform: Sendable {
         turn.lines.append(payment.line(.elsewhere, signed))
     }
 
-    /// No notification tells of it: only the external settlement detail report has the payment.
+    /// No notification tells of it, and the payment stays in the accounting report.
     mutating func settleExternally(
         _ place: Int, _ capture: AdyenModification, _ turn: inout ProcessorTurn
     ) -> Bool {

@@ -6,7 +6,7 @@ public import WebWire
 //
 //   /v72/…, /checkout/v72/…                   AdyenCheckout, with AdyenTokenStore
 //   /ca/services/DisputeService/v30/…         AdyenDisputeService
-//   /reports/download/MerchantAccount/NAME/…  AdyenBatches
+//   /reports/download/MerchantAccount/NAME/…  AdyenBatches, AdyenAccounting
 //   /checkoutshopper/threeDS/…, /link/…       AdyenPages, for browsers
 //   /payer/…                                  AdyenPayers
 //
@@ -72,6 +72,9 @@ public struct SimulatedAdyen: SimulatedProcessor {
             guard fault != .rateLimited else { throw AdyenError.rateLimited }
             if path.starts(with: ["reports", "download", "MerchantAccount"]), path.count == 5 {
                 guard path[3] == account.name else { throw AdyenError.otherAccount }
+                let daily = platform.accounting.report(
+                    named: path[4], of: account.name, today: turn.today)
+                if let daily { return daily }
                 return try platform.batches.report(named: path[4], of: account.name)
             }
             return try call(AdyenRequest(request, path, account, fault), request, &turn)

@@ -150,5 +150,6 @@ extension LinkOptions {
         answerTimeout = options.time("timeout") ?? answerTimeout
         quietPeriod = options.time("quiet") ?? quietPeriod
         archivesFirst = options.flag("archive_first")
+        hasExternalSettlement = options.flag("external_settlement")
     }
 }

@@ -33,6 +33,7 @@ struct RestoreStories {
         case .refundSettlesLate: try settleRefundLate(at: processor)
         case .captureOutlivesKey: try outliveKey(at: processor)
         case .settledElsewhere: try loseExternalRefund(at: processor)
+        case .chargedElsewhere: try loseExternalCharges(at: processor)
         case .debitFallsDue: try letDebitFallDue()
         }
     }
@@ -170,6 +171,42 @@ struct RestoreStories {
             }
         }
         try post("/v1/refunds", refund, key: "refund")
+    }
+
+    /// No batch has the two lost sales. The shop repeats one with its key, and one with a new key.
+    private func loseExternalCharges(at adyen: WorldProcessor) throws {
+        let sale = order(Self.card)
+        // Outside the book, whose orders Adyen charges only once.
+        let other: Int64 = 399_100
+        let amounts: [Int64] = [book.orders[book.orders.count - 1].amount, other]
+        let keyless = "amount=\(other)&confirm=true&\(Self.card)"
+        var lost: [String] = []
+        func count(_ kind: ProcessorLine.Kind) -> Int {
+            adyen.peek()
+            return adyen.lines.count { $0.kind == kind && amounts.contains($0.amount) }
+        }
+        try restore {
+            lost = [try sale(), try post(Self.path, keyless)]
+            try run.desk.wait("the captures") {
+                count(.capture) == 2 && run.counterparts.isQuiet
+            }
+            for _ in lost { adyen.tell("settle-elsewhere") }
+            try run.desk.wait("the other acquirer") { count(.elsewhere) == 2 }
+        }
+        _ = try sale()
+        // A batch with a capture from after the opening must not close the window.
+        try run.world.run(for: .seconds(2))
+        try post(Self.path, keyless)
+        try run.desk.wait("the new capture") { count(.capture) >= 3 }
+        adyen.tell("settle")
+        try run.world.run(for: .seconds(5))
+        try BookClosing(run).passDay(2)
+        try run.desk.wait("the retry's charge") {
+            try shop.client.get("\(Self.path)/\(lost[0])")["status"]?.text == "succeeded"
+        }
+        try run.desk.wait("the double") {
+            try run.counterparts.openBreaks().contains { $0.kind == .double }
+        }
     }
 
     /// A new leader cannot know that the capture was never sent, or that its hold has ended.
