@@ -26,6 +26,7 @@ from support.paths import CLIENTS
 from support.processor_time import ProcessorTime
 from support.site import Site, running_site
 from support.tiers import Tier
+from support.waiting import pass_midnight
 
 CLONE_NEWNET = 0x4000_0000
 
@@ -111,6 +112,18 @@ def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
         if item.session.testsfailed == failures:
             shutil.rmtree(folder)
     return outcome
+
+
+@pytest.fixture(scope="module", autouse=True)
+def file_within_a_day() -> None:
+    """Midnight settles and pays out, which a test that counts its days does not expect."""
+    pass_midnight(within=150)
+
+
+@pytest.fixture(autouse=True)
+def case_within_a_day() -> None:
+    """A longer file meets midnight between two tests."""
+    pass_midnight(within=60)
 
 
 def lent(request: pytest.FixtureRequest, factory: pytest.TempPathFactory) -> Iterator[Path]:

@@ -54,6 +54,8 @@ def test_a_cluster_that_is_ahead_of_the_command_closes_no_live_day(demo: Demo) -
             slow + command, capture_output=True, text=True, timeout=60, check=False
         )
 
+    # The shared demo may be new, and has its version after a moment.
+    eventually(lambda: demo.metric("sunny_cluster_version") >= 26)
     early = report(1)
     assert early.returncode == 75 and "correct the wrong clock" in early.stderr
     assert "final." in report(5).stdout

@@ -156,8 +156,9 @@ def test_the_double_of_two_lost_renewals_ends_once_invoices_take_them(site: Site
         found = must("settlement", "breaks", *cluster.asked)
         return any(it["kind"] == "double" and it["subject"].startswith("pi_") for it in found)
 
-    eventually(has_double)
+    # The chores open and end it, and their rounds are 30 s apart.
+    eventually(has_double, within=60)
     must("work", "resume", "--merchant", shop, *cluster.asked)
     await_paid(3)
-    eventually(lambda: not has_double())
+    eventually(lambda: not has_double(), within=60)
     assert len(cluster.v1.charges.list().data) == 3

@@ -30,3 +30,11 @@ def eventually(look: Callable[[], Value], within: float = 20, what: str = "") ->
         if now > deadline:
             raise failure or AssertionError(f"not within {within} s: {what or look.__name__}")
         time.sleep(min(max(4 * (now - begun), PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX))
+
+
+def pass_midnight(within: float) -> None:
+    """Waits for the next day of UTC and its settlement, if it begins within so many seconds."""
+    settlement_seconds = 10
+    rest = (settlement_seconds - time.time()) % 86_400
+    if rest < within + settlement_seconds:
+        time.sleep(rest)
