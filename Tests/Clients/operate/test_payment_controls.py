@@ -111,7 +111,9 @@ def test_a_till_stops_selling_while_a_control_keeps_its_queue_long(own_demo: Dem
     uploads = [till.upload([till.sale(100) for _ in range(50)]) for _ in range(20)]
     assert [len(it["offline"]["limits"]) for it in uploads] == [1] * 19 + [0]
     control(shop, "lift", "daily-volume")
-    eventually(lambda: till.upload([])["offline"]["limits"], within=60)
+    # A kept sale waits up to two minutes for its next turn.
+    eventually(lambda: till.api("GET", "/v1/offline_settings")["waiting"]["count"] == 0, within=180)
+    assert till.upload([])["offline"]["limits"]
 
 
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
