@@ -82,7 +82,7 @@ struct NoticeKeeper {
         return await hasFailed(capture: line.id, of: clearing.payment.id)
     }
 
-    private func hasFailed(capture id: String, of payment: PaymentID) async -> Bool {
+    func hasFailed(capture id: String, of payment: PaymentID) async -> Bool {
         await replica.clearingBreak(ClearingBreak.id(ofFailedCapture: id, in: payment)) != nil
     }
 

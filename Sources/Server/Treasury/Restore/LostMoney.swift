@@ -290,10 +290,30 @@ struct LostMoney {
                 guard let place, place.created < doubt.end,
                     record.isCredible(before: shard.traces.use({ $0.next }))
                 else { continue }
-                try await change(place) { try? $0.adopt(record) }
+                guard let rest = await withoutFailedCaptures(record, of: place.payment) else {
+                    continue
+                }
+                try await change(place) { try? $0.adopt(rest) }
             }
             return true
         } catch { return false }
+    }
+
+    /// A daily report keeps the row of a capture that has failed since. Nil if no line is left.
+    private func withoutFailedCaptures(_ record: ProcessorRecord, of payment: PaymentID) async
+        -> ProcessorRecord?
+    {
+        guard shard.routing.links?.options(of: record.source.link)?.hasExternalSettlement == true
+        else { return record }
+        let keeper = NoticeKeeper(treasury: treasury)
+        var lines: [BookLine] = []
+        for line in record.lines {
+            if line.kind == .capture, await keeper.hasFailed(capture: line.id, of: payment) {
+                continue
+            }
+            lines.append(line)
+        }
+        return ProcessorRecord.all(in: lines, of: record.source).first
     }
 
     /// Takes the notice of an unknown attempt; false when that was not committed.
