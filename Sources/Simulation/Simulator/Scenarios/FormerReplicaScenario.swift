@@ -1,3 +1,4 @@
+import Chaos
 import Node
 import Primitives
 import Recovery
@@ -33,7 +34,9 @@ public enum FormerReplicaScenario {
     }
 
     private static func play(_ world: World, _ ending: Ending) throws -> Verdict {
-        let gateway = try GatewayWorld(world, nodeCount: 6, shardCount: 1, founderCount: 3)
+        let gateway = try GatewayWorld(
+            world, nodeCount: 6, shardCount: 1, founderCount: 3,
+            places: Array(repeating: ChaosCluster.Place(region: "eu"), count: 6))
         let archive = SimulatedArchive(world)
         let clients = gateway.makeClients(1, paymentCount: 2, ClientRecorder(gateway))
         defer { withExtendedLifetime(clients) {} }
