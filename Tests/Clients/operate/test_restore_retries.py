@@ -85,3 +85,31 @@ def test_a_break_names_a_lost_call_that_adyens_reports_lack(site: Site, tmp_path
         eventually(lambda: story(adyen, 7000).count("capture") == 2)
         [task] = json.loads(run("restore", "status", *copy.asked, "-o", "json").stdout)["tasks"]
         assert (task["id"], task["kind"]) == (f"{retry.id}:unreported", "question")
+
+
+def test_adyens_daily_reports_show_what_is_settled_elsewhere(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        original = cluster_at(site, adyen, external_settlement=True)
+
+        def unarchived() -> None:
+            for amount in (6000, 7000, 8000):
+                original.pay(amount, key=f"sale-{amount}")
+                eventually(lambda amount=amount: story(adyen, amount) == ["hold", "capture"])
+                if amount > 6000:
+                    adyen.control("settle-elsewhere")
+            adyen.control("refund")
+
+        copy = lost_after(original, unarchived)
+        opened(copy)
+        copy.await_all_ready()
+        assert copy.pay(7000, key="sale-7000").status == "processing"
+        assert "accounting reports" in must("backup", "window", *copy.asked)[0]["awaits"]
+
+        (tmp_path / "adyen/clock").write_text(f"{2 * 86_400_000}\n")
+        closer = eventually(lambda: must("backup", "window", *copy.asked)[0].get("closed_by"))
+        assert closer == "daily_reports"
+        paid = copy.v1.payment_intents.list().data
+        assert sorted(it.amount_received for it in paid) == [6000, 7000, 8000]
+        assert [it.amount for it in copy.v1.refunds.list().data] == [8000]
+        assert story(adyen, 7000).count("capture") == 1
+        assert must("settlement", "breaks", *copy.asked) == []
