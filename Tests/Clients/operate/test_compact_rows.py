@@ -6,7 +6,8 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from support.demo import START_SECONDS
+from support import wire
+from support.demo import START_SECONDS, address
 from support.vault import OperatedCluster, edit, must
 from support.waiting import eventually
 
@@ -36,6 +37,12 @@ def test_rows_move_across_a_kill_and_a_payment_takes_700_bytes(tmp_path: Path) -
 
         with ThreadPoolExecutor(8) as pool:
             return list(pool.map(one, range(count)))
+
+    def pay_quickly(number: int) -> int:
+        """Without the SDK, whose slowness spreads the stored times, which then pack worse."""
+        headers = {"Authorization": f"Bearer {cluster.key}", "Idempotency-Key": f"new{number}"}
+        base, form = address(cluster.nodes[0]["http"]), SALE | {"confirm": "true"}
+        return wire.send(base, "POST", "/v1/payment_intents", form, headers).status
 
     def restart() -> None:
         cluster.kill("eu-1")
@@ -75,7 +82,9 @@ def test_rows_move_across_a_kill_and_a_payment_takes_700_bytes(tmp_path: Path) -
         for intent in intents.list({"limit": 5}):
             intents.update(intent.id, {"description": "changed since"})
         before = stored_bytes()
-        assert pay("new")[:5] == new
+        assert pay("new", 5) == new
+        with ThreadPoolExecutor(8) as pool:
+            assert set(pool.map(pay_quickly, range(5, COUNT))) == {200}
         assert (stored_bytes() - before) / (COUNT - 5) <= BYTES_MAX
         intents = cluster.clients()[0].v1.payment_intents
         assert len(list(intents.list({"limit": 100}).auto_paging_iter())) == 2 * COUNT
