@@ -78,8 +78,11 @@ final class ReleaseWorkload: Workload {
         do {
             if kind != .rollback { try tryCanary() }
             if kind == .finish || kind == .rollback { try promote() }
-            // That workload waits for the new version, which a release holds back.
-            guard run.scenario.has(.upgrade), run.scenario.has(workload: .refusals) else { return }
+            // These workloads wait for the new version, which a release holds back.
+            let isAwaited = run.scenario.load.workloads.contains {
+                [.refusals, .controls, .move].contains($0.kind)
+            }
+            guard run.scenario.has(.upgrade), isAwaited else { return }
             merchants.stop()
             try wait("the steps") { run.chaos.isOver && run.injector.isAtRest }
             try removeOneSet()
