@@ -103,9 +103,15 @@ actor FileAccountAdoption: NodePart {
                     else { continue }
                     var settings = account.settings
                     if !hasProfiles { settings.profile = MerchantProfile() }
-                    let command = AccountCommand.adopt(settings, keys: account.keys)
-                    if case .done = await MerchantAccounts(node).change(
-                        command, of: account.merchant)
+                    var command: AccountCommand? = .adopt(settings, keys: account.keys)
+                    let replica = node.hosts.replicas[Int(host.group.rawValue)]
+                    if node.mayHaveNewMerchants, await replica.account(account.merchant) == nil {
+                        command = await ControlStore(node).adoption(
+                            of: settings, keys: account.keys)
+                    }
+                    if let command,
+                        case .done = await MerchantAccounts(node).change(
+                            command, of: account.merchant)
                     {
                         terms[account.merchant] = term
                     }

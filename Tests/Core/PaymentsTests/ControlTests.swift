@@ -36,6 +36,18 @@ struct ControlTests {
         #expect(account.controls.all.isEmpty && account.controls.released == Samples.at)
     }
 
+    @Test("a merchant of the files gets the defaults with its account, and never again")
+    func adoption() throws {
+        let defaults = MerchantControls().applying(.set(.pause, reason: "new"), at: Samples.at)
+        let keys = [Samples.keyDraft(1)]
+        let command = AccountCommand.adoptUnder(defaults.all, Samples.settings, keys: keys)
+        let new = try run(command, on: nil)
+        #expect(new.controls == defaults)
+        #expect(new.followsFiles && new.keys.count == 1)
+        let lifted = try run(.control(.lift(.pause)), on: new)
+        #expect(try run(command, on: lifted) == lifted)
+    }
+
     @Test("a hold keeps its begun orders until it ends, and counts those beyond its bound")
     func begun() throws {
         let hold = AccountCommand.control(.set(.hold(limitsRefunds: false), reason: "a"))

@@ -78,10 +78,12 @@ public enum AccountCommand: Hashable, Sendable {
     case reopen
     /// Needs `ClusterFeature.textExemptions`.
     case exempt(ExemptField, isExempt: Bool)
-    /// This and the next case need `ClusterFeature.merchantControls`.
+    /// This and the next two cases need `ClusterFeature.merchantControls`.
     case control(ControlChange)
     /// A creation without keys, under the operators' default controls.
     case createUnder([Control], AccountSettings)
+    /// An adoption that gives the default controls, if it creates the account.
+    case adoptUnder([Control], AccountSettings, keys: [APIKeyDraft])
 }
 
 /// A merchant as its shard stores it.
@@ -157,20 +159,22 @@ public struct Account: Hashable, Sendable {
         }
         guard let account else {
             let (settings, keys, follows): (AccountSettings, [APIKeyDraft], Bool)
+            var defaults: [Control] = []
             switch command {
             case .create(let given, let drafts): (settings, keys, follows) = (given, drafts, false)
             case .adopt(let given, let drafts): (settings, keys, follows) = (given, drafts, true)
-            case .createUnder(let defaults, let given):
-                var created = Account(id: id, created: now, settings: given, followsFiles: false)
-                created.controls = defaults.reduce(MerchantControls()) {
-                    $0.applying(.set($1.terms, reason: $1.reason), at: now, by: $1.maker)
-                }
-                return .success(created)
+            case .createUnder(let controls, let given):
+                (settings, keys, follows, defaults) = (given, [], false, controls)
+            case .adoptUnder(let controls, let given, let drafts):
+                (settings, keys, follows, defaults) = (given, drafts, true, controls)
             case .update, .addKey, .rollKey, .revokeKey, .assign, .close, .reopen, .exempt,
                 .control:
                 return .failure(.missing)
             }
             var created = Account(id: id, created: now, settings: settings, followsFiles: follows)
+            created.controls = defaults.reduce(MerchantControls()) {
+                $0.applying(.set($1.terms, reason: $1.reason), at: now, by: $1.maker)
+            }
             for key in keys {
                 if let refusal = add(key, to: &created) { return .failure(refusal) }
             }
@@ -191,7 +195,7 @@ public struct Account: Hashable, Sendable {
         case .update(let settings):
             next.settings = settings
             next.followsFiles = false
-        case .adopt(let settings, let drafts):
+        case .adopt(let settings, let drafts), .adoptUnder(_, let settings, let drafts):
             guard account.closed == nil else { return .success(account) }
             if next.followsFiles { next.settings = settings }
             if let refusal = next.follow(drafts, now) { return .failure(refusal) }
@@ -353,6 +357,8 @@ extension AccountCommand: BinaryCodable {
         case .exempt(let field, let isExempt): writer.fields(9, field, isExempt)
         case .control(let change): writer.fields(10, change)
         case .createUnder(let defaults, let settings): writer.fields(11, defaults, settings)
+        case .adoptUnder(let defaults, let settings, let keys):
+            writer.fields(12, defaults, settings, keys)
         }
     }
 
@@ -374,6 +380,8 @@ extension AccountCommand: BinaryCodable {
         case 9: self = .exempt(try reader.field(), isExempt: try reader.field())
         case 10: self = .control(try reader.field())
         case 11: self = .createUnder(try reader.field(), try reader.field())
+        case 12:
+            self = .adoptUnder(try reader.field(), try reader.field(), keys: try reader.field())
         default: throw .invalid(what: "account command", offset: start)
         }
     }

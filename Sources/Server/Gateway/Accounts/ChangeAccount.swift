@@ -15,8 +15,8 @@ struct ChangeAccount: RecordCommand {
         case .assign: [own, .settings(.operators)]
         // Orders begin in the treasury's lane, and so wholly before or after a hold.
         case .control, .close: [.treasury, own]
-        case .create, .createUnder, .update, .addKey, .rollKey, .revokeKey, .adopt, .reopen,
-            .exempt:
+        case .create, .createUnder, .update, .addKey, .rollKey, .revokeKey, .adopt, .adoptUnder,
+            .reopen, .exempt:
             [own]
         }
     }

@@ -41,7 +41,25 @@ package actor ControlStore: NodePart {
 
     /// False when the change was not confirmed.
     package func changeDefault(_ change: ControlChange, by maker: Maker) async -> Bool {
-        await node.perform(.edit(.changeDefault(change)), of: .operators, by: maker).record != nil
+        // The files' present merchants are not new, also if their accounts are still to be made.
+        for one in node.fileAccounts {
+            guard case .success = await MerchantAccounts(node).account(one.merchant) else { break }
+        }
+        let reply = await node.perform(.edit(.changeDefault(change)), of: .operators, by: maker)
+        return reply.record != nil
+    }
+
+    /// The command that makes the account of a merchant of the files. Nil while the defaults are
+    /// not known.
+    func adoption(of settings: AccountSettings, keys: [APIKeyDraft]) async -> AccountCommand? {
+        guard node.mayHaveNewMerchants else { return .adopt(settings, keys: keys) }
+        // A node that has just started may not know yet that the cluster has controls.
+        if !cluster.version.supports(.merchantControls), await !cluster.confirmsVersion() {
+            return nil
+        }
+        guard let controls = await defaults()?.all else { return nil }
+        if controls.isEmpty { return .adopt(settings, keys: keys) }
+        return .adoptUnder(controls, settings, keys: keys)
     }
 
     /// The payouts that a hold names, as far as they are still stored. Nil when the shard does not

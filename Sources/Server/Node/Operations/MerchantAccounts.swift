@@ -82,7 +82,7 @@ package actor MerchantAccounts: NodePart {
             guard cluster.version.supports(.textExemptions) else {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .textExemptions))
             }
-        case .control, .createUnder:
+        case .control, .createUnder, .adoptUnder:
             guard cluster.version.supports(.merchantControls) else {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .merchantControls))
             }
@@ -133,8 +133,9 @@ package actor MerchantAccounts: NodePart {
         guard !missing.isEmpty, cluster.settingsAgree, await !cluster.isClosed else { return [] }
         var made: [Account] = []
         for one in missing {
-            let command = AccountCommand.adopt(one.settings, keys: one.keys)
-            guard case .done(let account) = await change(command, of: one.merchant) else { break }
+            guard let command = await ControlStore(node).adoption(of: one.settings, keys: one.keys),
+                case .done(let account) = await change(command, of: one.merchant)
+            else { break }
             made.append(account)
         }
         return made

@@ -183,6 +183,11 @@ package actor MoneyOperations: NodePart {
         else { throw .noLeader }
         guard account != nil || node.fileAccounts.contains(where: { $0.merchant == owner.merchant })
         else { throw .noSuchMerchant }
+        // With a bank account, it would be paid before it has the default controls.
+        if account == nil, node.mayHaveNewMerchants {
+            guard let defaults = await ControlStore(node).defaults() else { throw .noLeader }
+            guard defaults.all.isEmpty else { throw .noSuchMerchant }
+        }
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
         let reply = await router.ask(.plan, by: asker, deadline: deadline)
         guard case .success(let plan) = reply else { throw .noLeader }
