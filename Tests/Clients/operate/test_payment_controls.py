@@ -13,6 +13,7 @@ from support.demo import Demo, run
 from support.device import Device
 from support.money import DISPUTE_FEE, Merchant, advance, operate
 from support.reports import report, rows_of
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 PAUSED, EXCEEDED = "payments_paused", "daily_volume_exceeded"
@@ -116,6 +117,30 @@ def test_a_till_stops_selling_while_a_control_keeps_its_queue_long(own_demo: Dem
     assert till.upload([])["offline"]["limits"]
 
 
+def test_a_new_merchant_of_the_files_gets_the_defaults_once(site: Site) -> None:
+    own = SiteCluster(site).start()
+    [old] = own.sections["merchants"]
+    new = {"id": "acct_00000000000shop03", "name": "New", "mode": "test"}
+
+    def controls(*words: str) -> list[str]:
+        return [it["control"] for it in must("controls", *words, *own.asked)["controls"]]
+
+    def restart(name: str) -> None:
+        own.kill(*own.names)
+        entry = new | {"name": name, "secret_key_digests": ["ab" * 32]}
+        own.configure(own.files[0], merchants=[old, entry])
+        own.start()
+        eventually(lambda: name in [it["name"] for it in must("merchants", "list", *own.asked)])
+
+    for kind in ("hold", "pause"):
+        controls("set", kind, "--defaults", "--reason", "new")
+    restart("New")
+    assert controls("show", "--merchant", new["id"]) == ["hold", "pause"]
+    controls("lift", "hold", "--merchant", new["id"], "--reason", "known")
+    restart("Renamed")
+    assert [controls("show", "--merchant", it["id"]) for it in (old, new)] == [[], ["pause"]]
+
+
 def test_a_renewal_waits_for_the_end_of_a_pause(cluster: Demo) -> None:
     shop = Merchant(cluster)
     v1, card = shop.v1, "pm_card_visa"
@@ -172,6 +197,16 @@ def test_a_days_volume_counts_earlier_and_concurrent_payments(cluster: Demo) -> 
     assert [refusal(shop.pay, amount) for amount in (1001, 1000)] == [EXCEEDED, None]
     advance(cluster, 1)
     assert [refusal(shop.pay, amount) for amount in (30_000, 50)] == [None, EXCEEDED]
+
+
+def test_a_currency_without_a_rate_does_not_pass_a_days_volume(cluster: Demo) -> None:
+    shop = Merchant(cluster)
+    control(shop, "set", "daily-volume", "--amount", "usd:30000")
+    # Worth over ten times the limit.
+    assert refusal(shop.pay, 1_000_000, currency="gel") == EXCEEDED
+    shop.pay(1000, currency="gbp")
+    control(shop, "set", "daily-volume", "--amount", "gel:30000")
+    assert [refusal(shop.pay, 1000, currency=it) for it in ("usd", "gel")] == [EXCEEDED, None]
 
 
 def test_a_hold_can_limit_refunds_to_the_balance(cluster: Demo) -> None:

@@ -4,7 +4,7 @@ import Primitives
 /// The rates of test mode while no pack is installed: invented, round numbers.
 public enum InventedRates {
     /// Of about the real size, so that they also show a misplaced point in a first pack.
-    static let realistic = RateTable(
+    package static let realistic = RateTable(
         """
         aed=4 aud=1.6 bhd=0.4 brl=6 cad=1.6 chf=0.9 cny=8 czk=25 dkk=7.5 egp=60 gbp=0.8 ghs=12 \
         hkd=9 huf=400 idr=20000 ils=4 inr=100 isk=150 jod=0.8 jpy=180 kes=150 krw=1700 kwd=0.4 \

@@ -55,7 +55,7 @@ package struct DayVolume: Sendable {
     }
 
     /// Whether it stays within a limit with a further amount. A currency without a rate does not
-    /// count, so the caller adds rough rates.
+    /// count, so the caller refuses new amounts in it.
     ///
     /// - Returns: nil when it needs `rates`, which are not loaded yet.
     package func admits(_ amount: Money, within limit: Money, at rates: Converter?) -> Bool? {

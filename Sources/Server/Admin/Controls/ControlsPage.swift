@@ -89,8 +89,8 @@ package struct ControlsPage: Codable, Sendable {
     private mutating func noteRates(for controls: MerchantControls) {
         guard let code = controls.dailyVolume?.currency.code else { return }
         notes.append(
-            "The daily volume only estimates a currency that has no exchange rate to "
-                + "\(code), and can then be far off. See sunny rates.")
+            "Without an exchange rate to \(code), the daily volume estimates a common currency "
+                + "and refuses any other. See sunny rates.")
     }
 
     private mutating func add(_ begun: [Payout], furtherCount: Int) {

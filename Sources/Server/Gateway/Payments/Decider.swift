@@ -248,15 +248,18 @@ package actor Decider: LoopActor {
         guard let controls = await replica.account(owner.merchant)?.controls else { return nil }
         guard !controls.pausesPayments else { return .object(.unserved(.paymentsPaused)) }
         guard let limit = controls.dailyVolume else { return nil }
-        // A rough rate is better than none: it only weighs currencies, and moves no money.
+        // A rough rate will do: it only weighs currencies, and moves no money.
         let table: RateTable? =
             switch await options.rates?.installedRates() ?? .noPack {
             case .loading: nil
-            case .noPack: InventedRates.table
-            case .pack(_, let known): RateTable(InventedRates.table.rates + known.rates)
+            case .noPack: InventedRates.realistic
+            case .pack(_, let known): RateTable(InventedRates.realistic.rates + known.rates)
             }
         let today = CivilDay(clock.nextStamp())
         let rates = table.map { Converter(nil, table: $0, pack: nil, today: today) }
+        if let rates, rates.estimate(amount, in: limit.currency) == nil {
+            return .object(.unserved(.dailyVolumeReached))
+        }
         return await volumes.refusal(
             of: amount, for: owner, within: limit, at: rates, reservingFor: payment)
     }

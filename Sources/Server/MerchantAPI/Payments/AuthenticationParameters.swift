@@ -190,9 +190,10 @@ extension APIError {
                     code: "payments_paused")
             case .dailyVolumeReached:
                 .invalid(
-                    "This payment would exceed the account's daily volume. Nothing was charged, "
-                        + "and the payment method was not declined. Try again after midnight UTC, "
-                        + "or ask your payment provider for a higher limit.",
+                    "This payment would exceed the account's daily volume, or there is no "
+                        + "exchange rate to count it. Nothing was charged, and the payment method "
+                        + "was not declined. Try again after midnight UTC, or ask your payment "
+                        + "provider for a higher limit or the rate.",
                     code: "daily_volume_exceeded")
             case .noIdentity:
                 APIError(
