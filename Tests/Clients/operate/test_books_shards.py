@@ -1,11 +1,12 @@
 """The provider's books through a split, a restore, a wrong clock, and a silent shard."""
 
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
 import pytest
 from support.demo import Demo, binary
-from support.site import Site, SiteCluster, must, refused
+from support.site import THREE, Site, SiteCluster, must, refused
 from support.splits import client, movable_merchant
 from support.waiting import eventually
 
@@ -59,3 +60,16 @@ def test_a_cluster_that_is_ahead_of_the_command_closes_no_live_day(demo: Demo) -
     early = report(1)
     assert early.returncode == 75 and "correct the wrong clock" in early.stderr
     assert "final." in report(5).stdout
+
+
+@pytest.mark.long
+def test_silent_shards_give_no_list_of_debts_or_exposure(site: Site) -> None:
+    cluster = SiteCluster(site, *THREE).start()
+    cluster.kill(*cluster.names[1:])
+    lists = (["debts", "list"], ["merchants", "exposure"])
+    with ThreadPoolExecutor() as threads:
+        # A leader answers until its lease ends.
+        errors = eventually(
+            lambda: list(threads.map(lambda it: refused(69, *it, *cluster.asked), lists)), within=60
+        )
+    assert all("a shard does not answer" in it for it in errors)
