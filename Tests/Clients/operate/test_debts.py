@@ -51,6 +51,7 @@ def test_a_debt_holds_back_other_currencies_until_it_ends(own_demo: Demo) -> Non
     assert "another note" in refused(75, *book("repaid", 100, "transfer"))
     assert (debts()[0], held_back(shop)) == ((shop.id, 49_500, 2, False), {"debt": kept // 2})
     must(*book("write-off", 49_500, "insolvent"))
+    assert "owes no usd" in refused(75, *book("repaid", 100, "late"))
     assert [(it.net, it.description) for it in shop.transactions(type="adjustment")] == [
         (49_500, "Negative balance written off"),
         (49_500, "Negative balance repaid"),

@@ -81,12 +81,21 @@ def test_only_new_merchants_get_the_defaults(own_demo: Demo) -> None:
     before = Merchant(own_demo)
     operate(own_demo, "controls", "set", *default, "--basis-points", 1250, "--period", "90d")
     during = Merchant(own_demo)
+    assert "controls: rolling-reserve" in own_demo.tell("merchants", "create", "--name", "New")
     assert operate(own_demo, "controls", "lift", *default)["controls"] == []
     shown = [
         [it["words"] for it in operate(own_demo, "controls", "show", "--merchant", id)["controls"]]
         for id in (before.id, during.id, Merchant(own_demo).id)
     ]
     assert shown == [[], ["12.5 % of sales is reserved for 90 days"], []]
+
+
+def test_no_amount_is_dropped_and_an_idle_lift_says_so(own_demo: Demo) -> None:
+    shop = Merchant(own_demo)
+    page = control(shop, "set", "fixed-reserve", "--amount", "usd:5000", "--amount", "eur:100")
+    assert all(it in page["controls"][0]["words"] for it in ("$50.00", "€1.00"))
+    lift = ("controls", "lift", "pause", "--merchant", shop.id, "--reason", REASON)
+    assert "no pause is set" in own_demo.tell(*lift)
 
 
 def test_wrong_terms_are_refused_with_their_remedy(own_demo: Demo) -> None:
@@ -96,7 +105,8 @@ def test_wrong_terms_are_refused_with_their_remedy(own_demo: Demo) -> None:
         ("freeze", "one of hold, pause"),
         ("hold --period 3d", "hold takes only"),
         ("hold --defaults", "either --merchant or --defaults"),
-        ("delay", "1 to 540 days"),
+        ("delay", "needs a period, of 1 to 540 days"),
+        ("daily-volume --amount usd:1 --amount eur:2", "needs one amount"),
         ("delay --period 36h", "in steps of 1d"),
         ("rolling-reserve --period 9d --basis-points 10001", "1 to 10000 basis points"),
         ("fixed-reserve --amount usd:1,usd:2", "one for each currency"),

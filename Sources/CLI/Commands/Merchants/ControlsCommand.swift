@@ -104,7 +104,7 @@ struct ControlsSetCommand: ParsableCommand {
             With daily-volume or fixed-reserve: a currency and its minor units, such as \
             usd:50000. A fixed reserve takes several, with commas.
             """)
-    var amount: String?
+    var amount: [String] = []
 
     @OptionGroup var scope: ControlScope
 
@@ -115,7 +115,8 @@ struct ControlsSetCommand: ParsableCommand {
 
     func run() throws {
         var input = ControlInput(merchant: scope.merchant, control: control, reason: reason)
-        (input.limitRefunds, input.basisPoints, input.amount) = (limitRefunds, basisPoints, amount)
+        (input.limitRefunds, input.basisPoints) = (limitRefunds, basisPoints)
+        input.amount = amount.isEmpty ? nil : amount.joined(separator: ",")
         input.days = period.map { $0.seconds / 86_400 }
         try scope.node.change(
             scope.defaults ? .setDefault : .set, input, remedy: "see sunny controls set --help")
@@ -142,10 +143,11 @@ struct ControlsLiftCommand: ParsableCommand {
     @OptionGroup var scope: ControlScope
 
     func run() throws {
-        try scope.node.change(
+        let answer = try scope.node.change(
             scope.defaults ? .liftDefault : .lift,
             ControlInput(merchant: scope.merchant, control: control, reason: reason),
             remedy: "see sunny controls lift --help")
+        scope.output.tellProgress(answer.line + "\n")
         try scope.show()
     }
 }

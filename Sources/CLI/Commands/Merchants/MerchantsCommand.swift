@@ -151,7 +151,8 @@ struct MerchantsCreateCommand: ParsableCommand {
         output.tell(
             Report(merchant: merchant, secretKey: key.text),
             """
-            \(name) is the merchant \(merchant.id).\(MerchantText.statementNote(name))
+            \(name) is the merchant \(merchant.id).\(MerchantText.statementNote(name))\
+            \(MerchantText.controls(merchant))
 
             Secret key for \(mode.value) mode, shown this once: \(key.text)
             """)
@@ -195,7 +196,8 @@ struct MerchantsShowCommand: ParsableCommand {
 
     func run() throws {
         let found = try node.merchant(merchant)
-        output.tell(found, MerchantText.text(found))
+        let money = "For its balances and debts: sunny merchants exposure --merchant \(found.id)"
+        output.tell(found, MerchantText.text(found) + "\n\n" + money)
     }
 }
 
@@ -271,14 +273,16 @@ enum MerchantText {
 
     private static func profile(_ merchant: MerchantsPage.Merchant) -> String {
         let place = [merchant.address?.text, merchant.country].compactMap { $0 }
-        let controls = merchant.controls.map {
-            "\ncontrols: \($0.joined(separator: ", ")); see sunny controls show"
-        }
         let text: String =
             (place.isEmpty ? "" : "\n" + place.joined(separator: ", "))
             + (merchant.taxId.map { "\ntax id \($0)" } ?? "")
             + (merchant.closed.map { "\nclosed since \($0)" } ?? "")
-        return text + (controls ?? "")
+        return text + controls(merchant)
+    }
+
+    fileprivate static func controls(_ merchant: MerchantsPage.Merchant) -> String {
+        guard let names = merchant.controls else { return "" }
+        return "\ncontrols: \(names.joined(separator: ", ")); see sunny controls show"
     }
 
     private static func exemptions(_ merchant: MerchantsPage.Merchant) -> String {

@@ -21,8 +21,12 @@ public struct DebtBooking: Hashable, Sendable {
         guard (1...Int64(Adjustment.amountMax)).contains(amount.minorUnits) else {
             return "the amount must be from 1 to \(Adjustment.amountMax) minor units"
         }
+        let mode = owner.isLive ? "live" : "test"
+        guard books.debt > 0 else {
+            return "the merchant owes no \(amount.currency.code) in \(mode) mode"
+        }
         guard amount.minorUnits <= books.debt else {
-            return "the merchant owes \(text(books.debt)) in \(owner.isLive ? "live" : "test") mode"
+            return "the merchant owes \(text(books.debt)) in \(mode) mode"
                 + ": book at most that" + (isRepaid ? ", and transfer any excess back" : "")
         }
         // A refund that fails or a dispute that is won would pay the gateway's money out.

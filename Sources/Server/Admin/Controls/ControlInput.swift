@@ -85,7 +85,8 @@ package struct ControlInput: AdminInput {
         let before = controls[kind]?.terms
         let scope = action.isDefault ? "for new merchants, " : ""
         guard let terms else {
-            let words = before.map { "this ends: \($0.words)" } ?? "no \(control) is set"
+            let words =
+                before.map { "this ends: \($0.words)" } ?? "no \(control) is set, so nothing ends"
             return (.lift(kind), scope + words)
         }
         let earlier = before.flatMap { $0 == terms ? nil : " (before: \($0.words))" } ?? ""
@@ -112,25 +113,26 @@ package struct ControlInput: AdminInput {
         switch kind {
         case .hold:
             terms = .hold(limitsRefunds: limitRefunds)
-            (figureCount, needs) = (limitRefunds ? 1 : 0, "only the limit of refunds")
-        case .pause: (terms, figureCount, needs) = (.pause, 0, "only a reason")
+            (figureCount, needs) = (limitRefunds ? 1 : 0, "the limit of refunds")
+        case .pause: (terms, figureCount, needs) = (.pause, 0, "a reason")
         case .delay:
             terms = days.map { .delay(dayCount: $0) }
-            (figureCount, needs) = (1, "only a period, of \(period)")
+            (figureCount, needs) = (1, "a period, of \(period)")
         case .rollingReserve:
             terms = ReserveTerms.Rolling(basisPoints: basisPoints ?? 0, dayCount: days ?? 0)
                 .map { .rollingReserve($0) }
-            (figureCount, needs) = (2, "only 1 to 10000 basis points, and a period of \(period)")
+            (figureCount, needs) = (2, "1 to 10000 basis points, and a period of \(period)")
         case .fixedReserve:
             terms = .fixedReserve(amounts)
-            (figureCount, needs) = (1, "only amounts, one for each currency: usd:50000,eur:20000")
+            (figureCount, needs) = (1, "amounts, one for each currency: usd:50000,eur:20000")
         case .dailyVolume:
             terms = amounts.count == 1 ? .dailyVolume(amounts[0]) : nil
-            (figureCount, needs) = (1, "only one amount, such as usd:500000")
+            (figureCount, needs) = (1, "one amount, such as usd:500000")
         }
         let given: [Bool] = [limitRefunds, days != nil, basisPoints != nil, amount != nil]
         guard let terms, terms.isWithinBounds, given.count(where: { $0 }) == figureCount else {
-            throw .invalid("\(control) takes \(needs)")
+            let verb = given.count(where: { $0 }) > figureCount ? "takes only" : "needs"
+            throw .invalid("\(control) \(verb) \(needs)")
         }
         return terms
     }
