@@ -17,7 +17,8 @@ from support.journal import AcquirerJournal
 from support.money import Merchant, breaks, operate
 from support.paths import ROOT
 from support.processor_books import cluster_at
-from support.processors import running_processor
+from support.processors import ACCOUNTS, running_processor
+from support.restores import adopt_line, lost_after, opened
 from support.retention import age, keep, stop_files
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
@@ -258,6 +259,62 @@ def test_a_sale_that_a_processor_may_have_charged_waits_for_an_operator(site: Si
         must("clock", "advance", "2h", *copy.asked)
         must("links", "undrain", "stripe", *copy.asked)
         assert device.payment(waiting)["status"] == "succeeded"
+
+
+@pytest.mark.long
+def test_zeros_beside_a_hosts_sale_without_digits_wait_for_an_operator(site: Site) -> None:
+    original = SiteCluster(site).start()
+    device = Device(original.base, original.key).allow()
+    zeros = CARD | {"card[number]": "4000001240000000"}
+    sales = [device.sale(450, zeros), device.sale(450, zeros)]
+    copy = lost_after(original, lambda: device.payment(*device.results(sales[0])))
+    opened(copy)
+    copy.await_all_ready()
+    must("clock", "advance", "2d", *copy.asked)
+    adopt_line(copy, 450)
+
+    device.base = copy.base
+    lost, other = results = device.results(*sales)
+    assert [it["status"] for it in results] == ["accepted"] * 2
+    held = [f"{it['payment_intent']}:restored" for it in results]
+    eventually(lambda: set(held) <= {it["id"] for it in must("settlement", "breaks", *copy.asked)})
+    for action, name in zip(("fail", "resend"), held, strict=True):
+        must("settlement", action, name, "--note", "by the till's receipts", *copy.asked)
+    assert [device.payment(it)["status"] for it in (lost, other)] == ["canceled", "succeeded"]
+    assert charge_counts(site.journal, 450) == [2]
+
+
+@pytest.mark.long
+def test_a_sale_whose_lost_hold_has_ended_needs_no_operator(site: Site) -> None:
+    """The copy is recovered from an old disk, without any archive."""
+    with running_processor("stripe", site.folder / "stripe") as processor:
+        original = cluster_at(site, processor, {"backup": None})
+        device = Device(original.base, original.key).allow()
+        sale, account = device.sale(450), ACCOUNTS["stripe"]
+        original.kill(*original.names)
+        disk = shutil.copytree(original.shop / "eu-1/data", site.folder / "disk")
+        original.start()
+        # No route takes the notifications, so Stripe repeats them until the copy does.
+        processor.set_accounts([account | {"notice_urls": [f"{original.base}/notices/none"]}])
+        processor.control("dark advice")
+        device.results(sale)
+        eventually(lambda: processor.lines(450))
+        original.kill(*original.names)
+
+        copy = SiteCluster(site, like=original)
+        must("cluster", "recover", "--from", disk, "--accept-loss", *copy.files)
+        opened(copy.start(until="restored, and closed"))
+        copy.await_all_ready()
+        processor.set_accounts([account | {"notice_urls": [f"{copy.base}/notices/stripe"]}])
+        eventually(lambda: 450 in copy.payments(), within=60)
+        processor.control("reset\ncancel")
+        eventually(lambda: copy.payments()[450].status == "canceled")
+
+        device.base = copy.base
+        [result] = device.results(sale)
+        assert device.payment(result)["status"] == "succeeded"
+        assert [it.kind for it in processor.lines(450)].count("capture") == 1
+        assert must("settlement", "breaks", *copy.asked) == []
 
 
 @pytest.mark.long

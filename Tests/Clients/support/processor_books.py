@@ -22,12 +22,14 @@ def settle(demo: ProcessorDemo, processor: Processor, name: str | None = None) -
     return account(demo, name)
 
 
-def cluster_at(site: Site, processor: Processor, **settings: Any) -> SiteCluster:
+def cluster_at(
+    site: Site, processor: Processor, sections: dict[str, Any] | None = None, **settings: Any
+) -> SiteCluster:
     """One node whose only link is the processor. It gets no notifications."""
     kind, account = processor.kind, ACCOUNTS[processor.kind]
     link = {"name": kind, "kind": kind, "mode": "test", "address": processor.base, **settings}
     link |= {"card_numbers": "true", "echo_interval": "500ms"}
-    cluster = SiteCluster(site, links=[link], banks=None).start()
+    cluster = SiteCluster(site, links=[link], banks=None, **(sections or {})).start()
     lines = [f"{name}={account[name]}" for name in ("api_key", "notice_secret")]
     lines += [f"account={account['name']}"] if kind == "adyen" else []
     secrets = site.folder / f"{kind}.env"

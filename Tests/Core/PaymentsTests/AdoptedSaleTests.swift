@@ -19,6 +19,7 @@ import Testing
         let ended = AdoptedSale([closed, closed])
         #expect(ended.mayBePaid(awaitingRecords: true) && !ended.mayBePaid(awaitingRecords: false))
         let empty = AdoptedSale([])
+        #expect(ended.accounts(for: closed.id) && !empty.accounts(for: closed.id))
         #expect(!empty.admitsCapture && !empty.mayBePaid(awaitingRecords: true))
     }
 }

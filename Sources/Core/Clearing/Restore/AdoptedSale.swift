@@ -17,6 +17,13 @@ public struct AdoptedSale: Sendable {
         !payments.isEmpty && payments.allSatisfy { $0.amountReceived == 0 }
     }
 
+    /// Whether the last charge of its amount at a processor is no sign of further money: it is one
+    /// of these, or it would be. Only an attempt beyond a stand-in gets an unrelated id.
+    public func accounts(for charge: PaymentID) -> Bool {
+        let ids = payments.map(\.id)
+        return ids.contains(charge) || !ids.isEmpty && !ids.contains { ids.contains($0.standIn) }
+    }
+
     /// A refused capture may have met the original's, which only the records tell.
     public func mayBePaid(awaitingRecords: Bool) -> Bool {
         payments.contains { awaitingRecords || $0.statusName != .canceled }

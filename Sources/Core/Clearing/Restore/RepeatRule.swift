@@ -31,8 +31,8 @@ import Primitives
 //      A request to pay it is then refused, until its merchant has confirmed the restore.
 //   9  Unclaimed if the session itself may be lost, so that its amount is unknown.
 //
-// After a recovery without the archive's log, nothing tells the fate of an old deferral. It fails,
-// and so does a device's sale from before the opening that has a twin.
+// If the adoption began below cluster version 21, nothing tells the fate of an old deferral. It
+// fails, and so does a device's sale from before the opening that has a twin.
 
 /// Decides whether a charge may repeat a lost one.
 public struct RepeatRule: Hashable, Sendable {
@@ -66,8 +66,9 @@ public struct RepeatRule: Hashable, Sendable {
     public enum History: Hashable, Sendable, CaseIterable {
         /// Never restored.
         case whole
-        /// Restored with the archive's later log.
+        /// Restored with the archive's later log, which may be empty.
         case replayed
+        /// Adopted below cluster version 21, which holds no orders.
         case cut
     }
 

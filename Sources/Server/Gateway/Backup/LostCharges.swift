@@ -94,19 +94,16 @@ package struct LostCharges {
 
     // MARK: Charges that are alike
 
-    /// The last with a request's amount and digits. Zeros count as the digits of a card that ends
-    /// in them, as a row does not tell them from unknown ones.
+    /// The last with a request's amount and digits. A host's zeros may be digits or stand for none,
+    /// and a processor's are none. A device's refusal is final, so its sale's turn judges both.
     func charges(like payment: Payment, paying instrument: Instrument, isOfDevice: Bool) async
         -> [ChargeClues]
     {
         let (amount, digits) = (payment.terms.amount, instrument.lastFour)
+        if isOfDevice, digits == LastFour.blank { return [] }
         var last = await replica.adopted(.charge(amount, digits: digits, payment.mode))
-        // A device's refusal is final, and a processor's zeros are no digits: the sale's turn
-        // judges that charge, as for any card. It may have replaced a host's in the row.
-        if isOfDevice, digits == LastFour.blank, let id = last,
-            let charge = await replica.payment(id),
-            ChargeClues(charged: charge).source == .processor
-        {
+        // A processor's charge may have replaced a host's in the row.
+        if digits == LastFour.blank, let id = last, await isProcessors(id) {
             last = await replica.adopted(.last(.alike(amount, digits: digits, payment.mode)))
         }
         guard let id = last else { return [] }
@@ -116,14 +113,32 @@ package struct LostCharges {
         return [lost]
     }
 
+    private func isProcessors(_ id: PaymentID) async -> Bool {
+        guard let charge = await replica.payment(id) else { return false }
+        return charge.attempts.last?.arrangement != nil
+    }
+
     /// The last with a deferral's digits and the last without any: of its amount, and for `parts`
     /// also a host's of any amount. The charges of other deferrals are explained, and left out.
-    func charges(like deferral: Deferral, of payment: Payment, parts: Bool) async -> [ChargeClues] {
+    ///
+    /// - Parameter own: the holds of a device's sale, which have all ended unpaid.
+    func charges(
+        like deferral: Deferral, of payment: Payment, besides own: AdoptedSale, parts: Bool
+    )
+        async -> [ChargeClues]
+    {
         let (amount, owner) = (payment.terms.amount, payment.mode)
         var found: [ChargeClues] = []
         for digits in [deferral.method.instrument.lastFour, LastFour.blank] {
-            let whole = await replica.adopted(.charge(amount, digits: digits, owner))
+            var whole = await replica.adopted(.charge(amount, digits: digits, owner))
             let part = await replica.adopted(.part(amount.currency, digits: digits, owner))
+            if let id = whole, let last = await replica.payment(id),
+                last.attempts.last?.arrangement != nil,
+                last.deferral != nil || own.accounts(for: id)
+            {
+                // That charge of a processor is explained, but may have replaced a host's.
+                whole = await replica.adopted(.last(.alike(amount, digits: digits, owner)))
+            }
             for case (let id?, let isPart) in [(whole, false), (parts ? part : nil, true)] {
                 guard let adopted = await replica.payment(id), adopted.deferral == nil else {
                     continue

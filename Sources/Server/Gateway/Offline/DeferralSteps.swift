@@ -104,7 +104,8 @@ struct DeferralSteps {
         // has not canceled the payment answers neither.
         if held?.twin == nil {
             let parts = !isHeld && held?.namesPart != true
-            charges += await lost.charges(like: deferral, of: payment, parts: parts)
+            charges += await lost.charges(
+                like: deferral, of: payment, besides: earlier, parts: parts)
         }
         let verdict = rule.verdict(on: own, among: charges)
         if case .hold(let reason, let charge) = verdict, let other = charge.id {
