@@ -2,7 +2,7 @@ about: A restore loses two sales that Adyen settles elsewhere, and the shop repe
 expect: The daily reports pay the retry with the same key, and name the other as a double.
 cluster:
   nodes: [eu]
-  shards: 1
+  shards: 3
   holds: 7d
   acquirers: [{kind: adyen, external_settlement: true}]
 load:

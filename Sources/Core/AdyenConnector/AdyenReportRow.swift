@@ -134,17 +134,23 @@ struct AdyenReportRow {
             attemptID: ProcessorFacts(id: self[.pspReference])?.id, at: at)
     }
 
-    /// Nil unless a row of the accounting report sends our capture or refund to an acquirer.
+    /// Nil unless a row of the accounting report sends our capture or refund, or fails it.
     func order() throws(BooksFault) -> BookLine? {
-        let kinds: [String: BookLine.Kind] = ["sentforsettle": .capture, "sentforrefund": .refund]
+        let kinds: [String: BookLine.Kind] = [
+            "sentforsettle": .capture, "sentforrefund": .refund,
+            "capturefailed": .captureReturned, "refundfailed": .refundReturned,
+        ]
         guard let kind = kinds[self[.type].lowercased()], let own = reference(of: kind) else {
             return nil
         }
-        guard !self[.grossCredit].isEmpty else { throw fault(.grossCredit, "an amount") }
+        if self[.grossCredit].isEmpty, kind == .capture || kind == .refund {
+            throw fault(.grossCredit, "an amount")
+        }
+        let isDebit = kind == .refund || kind == .captureReturned
         let size = abs(try units(.grossCredit, of: .grossCurrency))
         return BookLine(
             kind, reference: own, id: self[.modification],
-            net: BookAmount(kind == .refund ? -size : size, self[.grossCurrency]),
+            net: BookAmount(isDebit ? -size : size, self[.grossCurrency]),
             attemptID: ProcessorFacts(id: self[.pspReference])?.id, at: at)
     }
 

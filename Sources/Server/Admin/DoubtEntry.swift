@@ -35,14 +35,15 @@ package struct DoubtEntry: Codable, Sendable {
                 for one in found { obstacles[one.source] = one.detail }
             }
         }
-        let external = node.links.allLinks.filter(\.hasExternalSettlement).map(\.name)
+        let links = node.links.allLinks
         return bySource.sorted { $0.key < $1.key }.map { source, doubts in
-            let isExternal = external.contains(BookSource(source)?.link ?? source)
-            return DoubtEntry(doubts, obstacles[source], isExternal: isExternal)
+            let name = BookSource(source)?.link ?? source
+            return DoubtEntry(doubts, obstacles[source], at: links.first { $0.name == name })
         }
     }
 
-    private init(_ doubts: [Doubt], _ obstacle: String?, isExternal: Bool) {
+    private init(_ doubts: [Doubt], _ obstacle: String?, at link: LinkOptions?) {
+        let isExternal = link?.hasExternalSettlement == true || obstacle != nil
         let open = doubts.filter(\.isOpen)
         let last = (open.isEmpty ? doubts : open).max { $0.until < $1.until } ?? doubts[0]
         let start = doubts.map(\.from).min() ?? last.from
@@ -56,6 +57,10 @@ package struct DoubtEntry: Codable, Sendable {
             case .foreignFiles, .statements: "its files of every day through \(last.lastDay)"
             case .books where isExternal:
                 "its payment accounting reports of every day through \(last.localDays.upperBound)"
+            case .books where link?.connector == "adyen":
+                "its payment accounting reports through \(last.localDays.upperBound), or without "
+                    + "them a batch that has passed the opening, by \(last.lastDay) (if another "
+                    + "acquirer settles some payments, set external_settlement now)"
             case .books:
                 "its list, or a report whose captures have passed the opening, "
                     + "at the latest that of \(last.lastDay)"

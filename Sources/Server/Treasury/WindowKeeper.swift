@@ -1,5 +1,6 @@
 package import Clearing
 import Cluster
+import Connectors
 import Gateway
 import Links
 package import Payments
@@ -11,7 +12,7 @@ package enum WindowAsk: Hashable, Sendable {
     /// That of one source, or all.
     case doubts(source: String?)
     case close(source: String, Doubt.Closer)
-    /// The reasons why files do not close a window, in the form of breaks.
+    /// The reasons why files or batches do not close a window, in the form of breaks.
     case obstacles
     /// The breaks, open or ended, of hosts' charges of this amount that no payment has taken.
     /// The answer is their doubts while hosts' files may bring more.
@@ -28,11 +29,13 @@ struct WindowKeeper {
 
     /// Three weeks of a file every five minutes. With more, an operator closes the window.
     private static let fileCountMax = 6000
+    /// An account without an external payment in a quarter counts as having none.
+    private static let externalDayCount: Int64 = 90
 
     /// Nil when a change was not committed.
     func answer(_ ask: WindowAsk) async -> ClearingAnswer? {
         switch ask {
-        case .obstacles: return .breaks(await obstacles())
+        case .obstacles: return .breaks(await obstacles() + obstaclesToBatches())
         case .namelessCharges(let amount, let isLive):
             return await namelessCharges(of: amount, isLive: isLive)
         case .confirmIdentity(let link):
@@ -86,6 +89,39 @@ struct WindowKeeper {
                     subject: source.folder.incoming, detail: reason, since: doubt.end))
         }
         return found
+    }
+
+    /// The accounts whose batches are known to lack payments.
+    private func obstaclesToBatches() async -> [ClearingBreak] {
+        var found: [ClearingBreak] = []
+        for doubt in shard.window.open where doubt.kind == .books && doubt.merchant == nil {
+            let directory = shard.routing.directory
+            guard directory.linksWithBooks.contains(where: { $0.name == doubt.source }),
+                let books = directory.connector(of: doubt.source) as? any ProcessorBooks,
+                books.hasNumberedReports, let sign = await externalPayment(before: doubt)
+            else { continue }
+            let days = doubt.localDays
+            let detail =
+                "no batch closes it, as none has \(sign.subject): have the payment accounting "
+                + "reports of \(days.lowerBound) through \(days.upperBound) generated, "
+                + "see docs/reference/links/adyen.md"
+            found.append(
+                ClearingBreak(
+                    id: doubt.source, kind: .file, source: doubt.source, subject: "batches",
+                    detail: detail, since: doubt.end))
+        }
+        return found
+    }
+
+    /// The break of money that was overdue at the opening and still is, or was settled elsewhere.
+    private func externalPayment(before doubt: Doubt) async -> ClearingBreak? {
+        let open = await treasury.replica.openBreaks()
+        for found in open where found.source == doubt.source && found.since < doubt.end {
+            if found.kind == .missingWithThem, found.id.hasPrefix("txn_") { return found }
+        }
+        let start = CivilDay(doubt.end).advanced(by: -Self.externalDayCount).start
+        let ended = await treasury.replica.allBreaks(areOpen: false, since: start)
+        return ended.first { $0.source == doubt.source && $0.booking?.action == .elsewhere }
     }
 
     /// Nil while no file is refused, missing or overdue.

@@ -5,6 +5,8 @@ public import WebWire
 public struct AccountSettings: Hashable, Sendable {
     /// Whether Stripe refuses a Checkout Session that leaves Managed Payments on.
     public var managedPayments = false
+    /// Whether Adyen generates its payment accounting report.
+    public var hasDailyReports = false
     /// Further keys of the account, each with the permissions that it lacks.
     public var restrictedKeys: [String: [String]] = [:]
     /// The calls that each of Stripe's endpoints takes in a second; nil for no limit.
@@ -16,6 +18,7 @@ public struct AccountSettings: Hashable, Sendable {
     package mutating func read(_ member: JSONValue.Member) -> Bool {
         switch (member.name, member.value) {
         case ("managed_payments", .bool(let isOn)): managedPayments = isOn
+        case ("daily_reports", .bool(let isOn)): hasDailyReports = isOn
         case ("endpoint_rate", let rate) where rate.integer ?? 0 > 0: endpointRate = rate.integer
         case ("differences", .array(let all)) where all.allSatisfy(Self.isDifference):
             differences = all
@@ -37,6 +40,7 @@ public struct AccountSettings: Hashable, Sendable {
         let all: JSONValue = [
             "managed_payments": .bool(managedPayments), "restricted_keys": .object(keys),
             "endpoint_rate": JSONValue(endpointRate ?? 0), "differences": .array(differences),
+            "daily_reports": .bool(hasDailyReports),
         ]
         let unset: [JSONValue] = [false, [:], 0, []]
         return all.members.filter { !unset.contains($0.value) }

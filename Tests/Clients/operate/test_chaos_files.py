@@ -57,6 +57,15 @@ def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
         assert words in told
 
 
+def test_a_link_keeps_its_external_settlement(folder: Path) -> None:
+    link = "  - {name: amex, kind: adyen, mode: live, external_settlement: true,\n"
+    link += "     address: 'https://127.0.0.1:4'}\n"
+    text = (folder / "shop/eu-1/node.yaml").read_text()
+    (folder / "shop/eu-1/amex.yaml").write_text(text.replace("\nlinks:\n", "\nlinks:\n" + link))
+    told = run("chaos", "explain", scenario(folder, "nodes: [shop/eu-1/amex.yaml]"))
+    assert "amex awaits its accounting reports" in told.stdout, told.stderr
+
+
 @pytest.mark.long
 @pytest.mark.virtual
 def test_a_failure_shrinks_and_keeps_its_files(folder: Path, tmp_path: Path) -> None:

@@ -125,6 +125,7 @@ import WebWire
 
     @Test("the accounting report of a past day has an external capture and its refund")
     func accounting() async throws {
+        sandbox.account.settings.hasDailyReports = true
         let purchase = try Purchase(at: sandbox)
         try purchase.charge()
         let (id, day) = (try purchase.pspReference, CivilDay(sandbox.now))

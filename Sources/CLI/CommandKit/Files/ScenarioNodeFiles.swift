@@ -102,10 +102,14 @@ package enum ScenarioNodeFiles {
                 && ["acquirer", "bank", "balancer"].contains(link.name)
             let name = isTaken ? "\(link.name)-link" : link.name
             if isTaken { files.notes.append("Steps know \(link.name) as \(name).") }
+            if link.hasExternalSettlement {
+                files.notes.append("After a restore, \(link.name) awaits its accounting reports.")
+            }
             let options: PlanOptions = [
                 "name": name, "timeout": PlanTime.text(link.answerTimeout),
                 "quiet": PlanTime.text(link.quietPeriod),
                 "archive_first": link.archivesFirst ? "true" : nil,
+                "external_settlement": link.hasExternalSettlement ? "true" : nil,
             ]
             cluster.links.append(LinkPlan(kind, options))
             files.linkNames.append(link.name)

@@ -212,10 +212,11 @@ public struct WindowOfDoubt: Hashable, Sendable {
         }
     }
 
-    /// Whether an order has waited for records that have come, and follows the original's capture.
+    /// Whether an order has waited for batches or an operator, and follows the original's capture.
     public func recordsHaveReleased(_ effect: Effect, of payment: Payment) -> Bool {
         guard !doubts.isEmpty, let doubt = doubt(about: effect, of: payment),
-            doubt.closer == .records, !doubt.hasAllAttempts, let closedAt = doubt.closedAt,
+            doubt.closer == .records || doubt.closer == .operator, !doubt.hasAllAttempts,
+            let closedAt = doubt.closedAt,
             let capture = payment.captureEffect, capture.trace.transmittedAt < doubt.end
         else { return false }
         return doubt.firstEnd <= effect.trace.transmittedAt && effect.trace.transmittedAt < closedAt

@@ -81,7 +81,9 @@ actor LinkCheck: LoopActor {
         }
         var reports: [CheckResult] = []
         if let books {
-            reports = [await ReportCheck(account: account, books: books, position: position).run()]
+            let check = ReportCheck(account: account, books: books, position: position)
+            reports = [await check.run()]
+            if account.link.options.hasExternalSettlement { reports.append(await check.daily()) }
         }
         let options = account.link.options
         let opensPage = options.methods.contains(.card) && (options.isLive || !isHarmless)

@@ -5,7 +5,7 @@ import Links
 import Primitives
 import WebWire
 
-/// The case `reports` of a link's check.
+/// The cases `reports` and `daily_report` of a link's check.
 struct ReportCheck: Sendable {
     let account: CheckedAccount
     let books: any ProcessorBooks
@@ -44,6 +44,29 @@ struct ReportCheck: Sendable {
         case 404 where books.hasNumberedReports: return absence(facts)
         case 300..<400, 404: return result(.failed, "nothing is at addresses.reports \(facts)")
         default: return result(.failed, "the processor has not taken the call \(facts)")
+        }
+    }
+
+    /// Reads the accounting report of the last day that has ended in every time zone.
+    func daily() async -> CheckResult {
+        let day = CivilDay(account.loop.wallTime).advanced(by: -2)
+        func told(_ verdict: CheckResult.Verdict, _ text: String) -> CheckResult {
+            CheckResult("daily_report", verdict, "the accounting report of \(day) is \(text)")
+        }
+        var isWithheld = false
+        func ask(_ call: WebCall) async throws(BooksFault) -> WebAnswer {
+            let answer = try await account.answerForBooks(to: call)
+            // The link's owner passes on only the status of a long report.
+            isWithheld = answer.status == 200 && answer.body.isEmpty
+            return answer
+        }
+        do throws(BooksFault) {
+            let lines = try await books.dailyReport(of: day, send: ask)
+            if lines != nil { return told(.passed, "readable") }
+            return told(.failed, "missing: have it generated daily, as a restore waits for it")
+        } catch {
+            if isWithheld { return told(.skipped, "empty, or too long to check its columns here") }
+            return told(.failed, "\(error)")
         }
     }
 

@@ -238,6 +238,7 @@ actor BookReader: LoopActor {
                 isUnfinished = true
                 continue
             }
+            var finished: [Int] = []
             for (place, account) in alike {
                 var reason = fault?.description
                 if let batch, let file = summary?.numbered(account.cursor.next.file) {
@@ -245,7 +246,7 @@ actor BookReader: LoopActor {
                     if reason == nil {
                         let isRead = await give(
                             entries[place] ?? [], of: batch, file, account, place)
-                        if isRead { await window.passed(batch, at: place) }
+                        if isRead { finished.append(place) }
                         hasRead = hasRead || isRead
                         isUnfinished = isUnfinished || !isRead
                         continue
@@ -256,6 +257,7 @@ actor BookReader: LoopActor {
                     .obstruct(client.source, last: account.last, reason: reason), of: place)
                 if let reason { log(reason, client.source, number: account.cursor.next.file) }
             }
+            if let batch { await window.passed(batch, at: finished) }
         }
         return hasRead
     }

@@ -125,6 +125,7 @@ package struct BooksClient: Sendable {
         try await books.dailyReport(of: day, send: send)?.filter(\.isWithinBounds)
     }
 
+    var hasNumberedReports: Bool { books.hasNumberedReports }
     var needsPositiveBalance: Bool { books.needsPositiveBalance }
 
     func unpaidBalances() async throws(BooksFault) -> [UnpaidBalance] {

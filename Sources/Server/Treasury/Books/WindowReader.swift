@@ -38,7 +38,7 @@ struct WindowReader {
 
     /// False when a shard has not answered.
     func read(at now: Timestamp, in version: ClusterVersion) async throws(BooksFault) -> Bool {
-        guard client.link.hasExternalSettlement else { return try await readList() }
+        guard client.hasNumberedReports else { return try await readList() }
         return try await readDays(
             at: now, as: version.supports(.adoptionFacts) ? .dailyReports : .records)
     }
@@ -52,32 +52,56 @@ struct WindowReader {
             let newest = doubts.values.max(by: { $0.end < $1.end })
         else { return true }
         let (first, last) = (oldest.localDays.lowerBound, newest.localDays.upperBound)
-        let isOverdue = CivilDay(now.advanced(byMilliseconds: newest.lead)) > last.advanced(by: 2)
+        let isNeeded = client.link.hasExternalSettlement
+        var isOverdue = CivilDay(now.advanced(byMilliseconds: newest.lead)) > last.advanced(by: 2)
         let closing = try await client.dailyReport(of: last)
+        if closing == nil, isNeeded, !isOverdue {
+            isOverdue = try await client.dailyReport(of: last.advanced(by: 1)) != nil
+        }
         guard closing != nil || isOverdue else { return true }
         let start = oldest.from.advanced(byMilliseconds: -Doubt.marginMilliseconds)
         var lines: [BookLine] = []
         var missing: CivilDay?
+        var hasAny = false
         for offset in 0...(last.number - first.number) {
             let day = first.advanced(by: offset)
             var report = closing
             if day < last { report = try await client.dailyReport(of: day) }
             if let report {
+                hasAny = true
                 lines += report.filter { ($0.at ?? start) >= start }
             } else if missing == nil {
                 missing = day
             }
             guard day == last || lines.count >= ProcessorBatch.lineCountMax else { continue }
-            lines.sort { $0.kind.turn < $1.kind.turn }
+            lines = Self.withoutFailed(lines).sorted { $0.kind.turn < $1.kind.turn }
             guard await give(ProcessorRecord.all(in: lines, of: client.source)) else {
                 return false
             }
             lines = []
         }
+        guard hasAny || isNeeded else { return true }
         if let missing { throw .unavailable("the daily report of \(missing) is missing") }
         var isDone = true
         for place in doubts.keys.sorted() { isDone = await close(at: place, by: closer) && isDone }
         return isDone
+    }
+
+    /// Each failure takes back the last row of its order, which may be sent again later.
+    private static func withoutFailed(_ lines: [BookLine]) -> [BookLine] {
+        var kept: [BookLine] = []
+        for line in lines {
+            if line.kind == .capture || line.kind == .refund {
+                kept.append(line)
+            } else if !line.id.isEmpty,
+                let place = kept.lastIndex(where: {
+                    $0.id == line.id && $0.gross.units == -line.gross.units
+                })
+            {
+                kept.remove(at: place)
+            }
+        }
+        return kept
     }
 
     /// Has the shards adopt the window's part of the processor's list, where it has one.
@@ -115,10 +139,34 @@ struct WindowReader {
         return isDone
     }
 
-    /// Follows a batch that a shard has read to its end.
-    func passed(_ batch: ProcessorBatch, at place: Int) async {
-        guard !client.link.hasExternalSettlement else { return }
-        if doubts[place]?.isCovered(by: batch) == true { _ = await close(at: place) }
+    /// Follows a batch that these shards have read to its end.
+    func passed(_ batch: ProcessorBatch, at places: [Int]) async {
+        let covered = places.filter { doubts[$0]?.isCovered(by: batch) == true }
+        guard let first = covered.first, let doubt = doubts[first] else { return }
+        if client.hasNumberedReports, await awaitsDays(doubt, after: batch) { return }
+        for place in covered { _ = await close(at: place) }
+    }
+
+    /// Batches lack the payments that another acquirer settles. An account that is known to have
+    /// some needs its daily reports. Any other awaits them if it has them, until `lastDay`.
+    private func awaitsDays(_ doubt: Doubt, after batch: ProcessorBatch) async -> Bool {
+        if client.link.hasExternalSettlement { return true }
+        let hasTime = batch.day < doubt.lastDay
+        for place in view.places {
+            if case .breaks(let found)? = await ask(.window(.obstacles), of: place) {
+                if found.contains(where: { $0.source == doubt.source }) { return true }
+            } else if hasTime {
+                return true
+            }
+        }
+        guard hasTime else { return false }
+        do throws(BooksFault) {
+            // This day had ended in every time zone before the opening.
+            return try await client.dailyReport(of: CivilDay(doubt.end).advanced(by: -2)) != nil
+        } catch {
+            if case .unavailable = error { return true }
+            return false
+        }
     }
 
     /// False when a shard has not committed its records.

@@ -303,8 +303,8 @@ struct LostMoney {
     private func withoutFailedCaptures(_ record: ProcessorRecord, of payment: PaymentID) async
         -> ProcessorRecord?
     {
-        guard shard.routing.links?.options(of: record.source.link)?.hasExternalSettlement == true
-        else { return record }
+        let connector = shard.routing.directory.connector(of: record.source.link)
+        guard (connector as? any ProcessorBooks)?.hasNumberedReports == true else { return record }
         let keeper = NoticeKeeper(treasury: treasury)
         var lines: [BookLine] = []
         for line in record.lines {

@@ -1,8 +1,15 @@
 import Primitives
 import WebWire
 
-/// The daily payment accounting reports, with only the rows of captures and refunds.
+/// The daily payment accounting reports, with only the rows of captures, refunds and failures.
 struct AdyenAccounting: Sendable {
+    enum RecordType: String {
+        case capture = "SentForSettle"
+        case refund = "SentForRefund"
+        case captureFailed = "CaptureFailed"
+        case refundFailed = "RefundFailed"
+    }
+
     /// By account and day.
     private var rows: [String: [CivilDay: [String]]] = [:]
 
@@ -13,14 +20,13 @@ struct AdyenAccounting: Sendable {
         + "Modification Merchant Reference,Modification Psp Reference"
 
     mutating func add(
-        _ order: AdyenModification, isRefund: Bool, of payment: AdyenPaymentRecord,
+        _ order: AdyenModification, as type: RecordType, of payment: AdyenPaymentRecord,
         _ turn: ProcessorTurn
     ) {
         var fields: [String] = [payment.pspReference, payment.reference, payment.method]
-        fields += [
-            turn.clock.text(joint: " "), "UTC", isRefund ? "SentForRefund" : "SentForSettle",
-        ]
-        fields += [order.amount.currency, (isRefund ? "-" : "") + order.amount.decimal]
+        let isDebit = type == .refund || type == .captureFailed
+        fields += [turn.clock.text(joint: " "), "UTC", type.rawValue]
+        fields += [order.amount.currency, (isDebit ? "-" : "") + order.amount.decimal]
         fields += [order.reference ?? "", order.pspReference]
         rows[payment.account, default: [:]][turn.today, default: []].append(
             AdyenBatches.text(payment.account, fields))

@@ -132,7 +132,7 @@ struct AdyenPlatform: Sendable {
         let payment = payments[place]
         payments[place].state = .captured(capture)
         batches.add(.settled, payment, capture, turn)
-        accounting.add(capture, isRefund: false, of: payment, turn)
+        accounting.add(capture, as: .capture, of: payment, turn)
         guard let card = payment.card else { return }
         turn.lines.append(payment.line(.capture, capture))
         if card.failsCapture { later(.failCapture(payment: place), turn) }
@@ -160,7 +160,7 @@ struct AdyenPlatform: Sendable {
         refunds.append((place, refund))
         turn.lines.append(payment.line(.refund, refund))
         report(.refunded, payment, refund, &turn)
-        accounting.add(refund, isRefund: true, of: payment, turn)
+        accounting.add(refund, as: .refund, of: payment, turn)
         if payment.card?.card.aftermath == .refundIsPending {
             later(.tellRefund(payment: place, refund), turn)
         } else {
@@ -293,6 +293,7 @@ struct AdyenPlatform: Sendable {
         payments[place].state = .closed
         turn.lines.append(payment.line(.captureFailed, capture))
         batches.add(.settledReversed, payment, capture, turn)
+        accounting.add(capture, as: .captureFailed, of: payment, turn)
         payment.notify("CAPTURE_FAILED", of: capture, &turn)
         return true
     }
@@ -308,6 +309,7 @@ struct AdyenPlatform: Sendable {
         payments[place].refunded -= refund.amount.value
         turn.lines.append(payments[place].line(.refundFailed, refund))
         report(.refundedReversed, payments[place], refund, &turn)
+        accounting.add(refund, as: .refundFailed, of: payments[place], turn)
         payments[place].notify("REFUND_FAILED", of: refund, &turn)
     }
 

@@ -74,7 +74,7 @@ public struct SimulatedAdyen: SimulatedProcessor {
                 guard path[3] == account.name else { throw AdyenError.otherAccount }
                 let daily = platform.accounting.report(
                     named: path[4], of: account.name, today: turn.today)
-                if let daily { return daily }
+                if let daily, account.settings.hasDailyReports { return daily }
                 return try platform.batches.report(named: path[4], of: account.name)
             }
             return try call(AdyenRequest(request, path, account, fault), request, &turn)

@@ -48,6 +48,7 @@ final class Counterparts {
                 processor.link.methods = connector.abilities.methods.filter { $0 != .card }
             }
             processor.link.take(plan.options)
+            processor.account.settings.hasDailyReports = processor.link.hasExternalSettlement
             return processor
         }
         link.take(host?.options ?? [:])

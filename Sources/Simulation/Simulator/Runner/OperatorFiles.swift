@@ -85,6 +85,7 @@ struct OperatorFiles {
             (link.answerTimeout, link.quietPeriod) = (own.answerTimeout, own.quietPeriod)
             (link.connectTimeout, link.echoInterval) = (own.connectTimeout, own.echoInterval)
             link.archivesFirst = own.archivesFirst
+            link.hasExternalSettlement = own.hasExternalSettlement
             if link.web == nil {
                 (link.acquirerID, link.wantsCardInAdvices) = (
                     own.acquirerID, own.wantsCardInAdvices

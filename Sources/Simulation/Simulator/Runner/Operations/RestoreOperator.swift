@@ -69,7 +69,16 @@ final class RestoreOperator {
             let (today, since) = (run.calendar.today, openSince[name] ?? run.calendar.today)
             openSince[name] = since
             guard today > since.advanced(by: ProcessorTerms.holdDayCount) else { continue }
-            if adyen.link.takesCardNumbers, adyen.credential?.merchant == source.merchant {
+            let answers = try desk.operate {
+                try await MoneyOperations($0).ask(.window(.obstacles))
+            }
+            var needsDays = false
+            for case .breaks(let all) in answers where all.contains(where: { $0.source == name }) {
+                needsDays = !adyen.link.hasExternalSettlement
+            }
+            if !needsDays, adyen.link.takesCardNumbers,
+                adyen.credential?.merchant == source.merchant
+            {
                 others.sellBesideGateway(at: adyen, 2_000_000, currency: "usd")
             } else {
                 cases.append("window_closed_by_operator")
