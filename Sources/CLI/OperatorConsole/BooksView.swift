@@ -21,11 +21,21 @@ struct BooksView: Encodable {
         let fees, processorFees, losses, margin: Int64
     }
 
+    struct Merchant: Codable {
+        let id, name: String
+    }
+
+    /// The part of the admin page `merchants` that names them.
+    struct Names: Decodable {
+        let merchants: [Merchant]
+    }
+
     private let hasEnded: Bool
     private let begins: String?
     private let balances: [Balance]
     private let cover: [Held]
     private let marginsByMerchant, marginsByLink: [Earnings]
+    var merchants: [Merchant] = []
 
     init(_ parameters: [String: String], from source: BooksSource) throws {
         guard let isLive = ["live": true, "test": false][parameters["mode"]],

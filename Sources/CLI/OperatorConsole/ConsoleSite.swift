@@ -174,7 +174,10 @@ struct ConsoleSite: Sendable {
             return .json(bytes: try merchantPage(request))
         case ("GET", "/api/books"):
             let source = BooksSource { JSON.decode(PostingsPage.self, try adminPage($0)) }
-            return .json(try BooksView(request.parameters, from: source))
+            var view = try BooksView(request.parameters, from: source)
+            let names = JSON.decode(BooksView.Names.self, try adminPage("merchants"))
+            view.merchants = names?.merchants ?? []
+            return .json(view)
         case ("GET", "/api/breaks"):
             return .json(bytes: try adminPage("settlement", query: "breaks=open"))
         case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore-tasks"))

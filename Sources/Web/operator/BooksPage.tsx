@@ -4,7 +4,9 @@ import {
   Button, Card, Column, Field, formatCount, formatName, formatWritten, Link, Loaded, Notice, Page,
   useParameter, usePolling,
 } from "../design";
-import { amountColumn, merchantPath, ModeSwitch, read, select, useMode } from "./merchantParts";
+import {
+  amountColumn, MerchantName, merchantPath, ModeSwitch, read, select, useMode,
+} from "./merchantParts";
 import { List } from "./parts";
 
 type Amounts<Name extends string> = Record<Name, number> & { currency: string };
@@ -21,6 +23,7 @@ interface Books {
   cover: Cover[];
   margins_by_merchant: Margin[];
   margins_by_link: Margin[];
+  merchants: { id: string; name: string }[];
 }
 
 /** A browser draws thousands of rows slowly. */
@@ -68,13 +71,19 @@ function Sheets({ from, through }: { from: string; through: string }): JSX.Eleme
   const [shown, setShown] = useState(ROWS_PER_STEP);
   const load = (signal: AbortSignal) => read<Books>("books", { mode, from, through }, signal);
   const link: Column<Margin> = { title: "Link", cell: ({ name }) => name || "None" };
-  const merchant: Column<Margin> = {
+  const merchant = (names: Books["merchants"]): Column<Margin> => ({
     title: "Merchant",
-    cell: ({ name }) => (name ? <Link to={merchantPath(name, mode)}>{name}</Link> : "None"),
-  };
+    cell: ({ name: id }) => (id ? (
+      <Link to={merchantPath(id, mode)}>
+        <MerchantName id={id} name={names.find((it) => it.id === id)?.name ?? ""} />
+      </Link>
+    ) : "None"),
+  });
   return (
     <Loaded from={usePolling(`${mode} ${from} ${through}`, load)}>
-      {({ has_ended, begins, cover, balances, margins_by_link, margins_by_merchant: all }) => (
+      {({
+        has_ended, begins, cover, balances, merchants, margins_by_link, margins_by_merchant: all,
+      }) => (
         <>
           {!has_ended && <Notice tone="info">This period has not ended, and may change.</Notice>}
           {begins && begins > from && (
@@ -89,7 +98,7 @@ function Sheets({ from, through }: { from: string; through: string }): JSX.Eleme
           <List
             title="Margin by merchant"
             rows={all.slice(0, shown)}
-            columns={[merchant, ...MARGINS]}
+            columns={[merchant(merchants), ...MARGINS]}
           />
           {all.length > shown && (
             <div className="row">

@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 import stripe
 from support.deadlines import skip_time
+from support.demo import run
 from support.journal import AcquirerJournal
 from support.lake_engines import DUCKDB
 from support.money import Merchant, advance, operate
@@ -231,6 +232,26 @@ def test_reconcile_explains_the_banks_smaller_sum(quarter: Quarter) -> None:
     assert parts["eur", "disputes"] == -10_000
     said = quarter.demo.tell("reconcile", "--from", "2020-01-01")
     assert "transfers and payouts, which cut across" in said and "So do the bank" not in said
+
+
+def test_a_party_is_found_as_it_is_printed_or_warned_of(quarter: Quarter) -> None:
+    names, file = quarter.folder / "parties.yaml", quarter.folder / "parties.csv"
+    names.write_text(
+        "processor_fees: {Acquirer-2: Printed, acquirer-3: Plain, default: Rest}\n"
+        "merchant_available: {Shop: Unused}\n"
+    )
+    options = ["--accounts", names, "--into", file, "--dir", quarter.demo.folder]
+    for command in ("balance", "journal"):
+        [warning] = run("books", command, *quarter.period, *options).stderr.splitlines()
+        assert "merchant_available has no postings of Shop" in warning
+        assert '"Printed"' in file.read_text() and '"Plain"' in file.read_text()
+
+
+def test_into_names_a_file(quarter: Quarter) -> None:
+    options = [*quarter.period, "--dir", quarter.demo.folder, "--into"]
+    assert "not a folder" in refused(64, "books", "journal", *options, quarter.folder)
+    assert "a device" in refused(64, "books", "cover", *options, "/dev/absent/stdout")
+    assert quarter.journal("ALL.BEANCOUNT", *quarter.period).startswith("plugin")
 
 
 @pytest.mark.parametrize(

@@ -155,6 +155,7 @@ def test_an_operator_protects_the_provider(
         press("Test")
         press("Show the books")
         expect(page.get_by_role("row", name=debtor.id)).to_contain_text("$5.30")
+        expect(page.get_by_role("link", name=debtor.id)).to_contain_text("Shop")
         expect(page.get_by_role("row", name="Total").get_by_role("cell").last).to_have_text("$0.00")
         inspect(page, "operator-books")
 

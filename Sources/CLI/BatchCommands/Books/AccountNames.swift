@@ -5,7 +5,7 @@ import Payments
 
 /// The operator's chart of accounts: a name for each ledger account, and for single parties.
 struct AccountNames {
-    /// By party, or `default`.
+    /// By party, as the ledger or an account's name spells it, or `default`.
     private var names: [LedgerAccount: [String: String]] = [:]
 
     private static let placeholder = "{party}"
@@ -25,7 +25,7 @@ struct AccountNames {
                 (1...Self.lengthMax).contains($0.count) && !$0.contains(where: \.isNewline)
                     ? $0 : nil
             }
-            let sample = Self.fill(name, party: "")
+            let sample = name.replacing(Self.placeholder, with: Self.part(for: ""))
             guard !sample.contains("{") else {
                 throw section.failure(
                     key, "unknown placeholder", remedy: "the only one is \(Self.placeholder)")
@@ -51,16 +51,35 @@ struct AccountNames {
     }
 
     func name(of account: LedgerAccount, party: String) -> String {
-        let own = names[account]?[party] ?? names[account]?["default"]
-        return Self.fill(own ?? Self.usualName(of: account), party: party)
+        let part = Self.part(for: party)
+        let own: [String: String] = names[account] ?? [:]
+        let name: String? = own[party] ?? own[part] ?? own["default"]
+        return (name ?? Self.usualName(of: account)).replacing(Self.placeholder, with: part)
+    }
+
+    /// A misspelt party would leave its postings in another account. An idle one is no error.
+    func warnOfUnusedParties(in books: ProviderBooks) {
+        for account in LedgerAccount.allCases {
+            guard var unused = names[account] else { continue }
+            unused["default"] = nil
+            for row in books.balances where row.account == account && !unused.isEmpty {
+                unused[row.party] = nil
+                unused[Self.part(for: row.party)] = nil
+            }
+            guard !unused.isEmpty else { continue }
+            let parties = unused.keys.sorted().joined(separator: ", ")
+            let key = account.belongsToMerchant ? "a merchant's id" : "the name of a link or bank"
+            Console.complain(
+                "sunny: warning: --accounts: \(account.name) has no postings of \(parties). "
+                    + "A party of this account is \(key).")
+        }
     }
 
     /// Writes the party as a part of a beancount name: `acct_1a` becomes `Acct-1a`.
-    private static func fill(_ name: String, party: String) -> String {
+    private static func part(for party: String) -> String {
         let word = party.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }
             .drop { $0 == "-" }
-        let part = word.first.map { $0.uppercased() + String(word.dropFirst()) } ?? "Other"
-        return name.replacing(placeholder, with: part)
+        return word.first.map { $0.uppercased() + String(word.dropFirst()) } ?? "Other"
     }
 
     private static func suitsBeancount(_ name: String) -> Bool {

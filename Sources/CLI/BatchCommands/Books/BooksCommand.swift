@@ -46,6 +46,7 @@ struct BooksCommand: ParsableCommand {
                     [row.opening, row.debits, row.credits, row.closing])
             }
             try options.tell(sheet, of: books, into: into)
+            names.warnOfUnusedParties(in: books)
         }
     }
 
@@ -77,10 +78,13 @@ struct BooksCommand: ParsableCommand {
             guard into != "-", !into.hasPrefix("/dev/") || into.hasPrefix("/dev/shm/") else {
                 throw ValidationError("--into takes a file: a stream could end with half a journal")
             }
+            guard !Files.exists(into + "/.") else {
+                throw ValidationError("--into takes a file, and not a folder")
+            }
         }
 
         func run() throws {
-            let isNamedSo = [".beancount", ".bean"].contains(where: into.hasSuffix)
+            let isNamedSo = [".beancount", ".bean"].contains(where: into.lowercased().hasSuffix)
             let (format, period) = (format ?? (isNamedSo ? .beancount : .csv), try options.period())
             let names = try AccountNames(path: accounts, isForBeancount: format == .beancount)
             var text = PostingsText(format, accounts: names, merchants: try options.merchantNames())
@@ -107,6 +111,7 @@ struct BooksCommand: ParsableCommand {
             try options.tell(
                 JSONValue.Member("entries", JSONValue(Int64(text.entryCount))),
                 "Entries in \(into): \(text.entryCount)", of: books)
+            names.warnOfUnusedParties(in: books)
         }
     }
 

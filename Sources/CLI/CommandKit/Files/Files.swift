@@ -71,6 +71,11 @@ package enum Files {
     }
 
     package static func write(_ bytes: [UInt8], to path: String) throws(CommandFailure) {
+        // Under root, the draft would replace a device such as /dev/stdout.
+        guard !path.hasPrefix("/dev/") || path.hasPrefix("/dev/shm/") else {
+            throw CommandFailure(
+                .usage, "cannot write to a device", at: path, remedy: "name a regular file")
+        }
         let draft = "\(path).\(getpid()).new"
         let descriptor = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure("write", draft) }
