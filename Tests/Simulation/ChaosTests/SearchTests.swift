@@ -61,6 +61,11 @@ struct SearchTests {
         #expect(Set(plans.flatMap(\.cluster.bounds.names)) == Set(PlanOption.ofBounds.map(\.name)))
         #expect(Set(plans.map(\.cluster.places.count)).isSuperset(of: 1...7))
         #expect(Set(plans.map { $0.steps.count(where: \.isPermanent) }) == [0, 1])
+        // A search of ten minutes plays about 400 seeds, and has to meet several of these.
+        let lostRouteCount = plans.filter { $0.cluster.links.count(where: \.takesTestCards) == 1 }
+            .flatMap(\.steps)
+            .count { $0.isPermanent && $0.target == .linkOwner && $0.from == .acquirer }
+        #expect(lostRouteCount >= 10)
     }
 
     @Test("shrinks a plan to the parts that its failure needs, by way of valid files")

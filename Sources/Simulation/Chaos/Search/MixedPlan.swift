@@ -25,6 +25,7 @@ private struct MixedPlan {
         drawOperations()
         if dice.oneIn(3) { drawPermanentFault() }
         drawFaults()
+        drawLostRoute()
         sortSteps()
     }
 
@@ -149,6 +150,21 @@ private struct MixedPlan {
                 if isSurvivable(step.fault) { plan.addIfPossible(step) }
             }
         }
+    }
+
+    /// Cuts the links' owner off from the only link for cards, so that payments need a move of the
+    /// links. Other permanent faults seldom do: they meet another node, or leave another link.
+    private mutating func drawLostRoute() {
+        var route = PlanDice(seed: plan.seed, "route")
+        let links = plan.cluster.links.filter(\.takesTestCards)
+        guard route.oneIn(6), links.count == 1, isSurvivable(.lostDisk), isSurvivable(.clockJump)
+        else { return }
+        plan.addIfPossible(
+            ChaosStep(
+                .partition, target: .linkOwner, from: .acquirer,
+                direction: route.pick([.both, .both, .in, .out]),
+                start: .at(route.milliseconds(10...150) * 50), for: ChaosStep.forever,
+                link: plan.cluster.links.count > 1 ? links[0].name : nil))
     }
 
     /// A cluster promises nothing once a majority has lost its data, or the right time.
