@@ -7,6 +7,8 @@ extension ChaosScenario {
         let links = [LinkPlan(.iso8583), LinkPlan(.iso8583), quick(.stripe), quick(.adyen)]
         let options: PlanOptions = [
             "journal": seed % 4 == 1 ? "true" : nil, "loses_changes": seed % 8 >= 4 ? "true" : nil,
+            // A split's child also waits for its parent's files, which hides its own wait.
+            "unsplit": seed % 12 == 8 ? "true" : nil,
         ]
         let workload = WorkloadPlan(.billing, size: stepCount, options: options)
         return aiming(workload, seed: seed, links: [links[Int(seed % 4)]])

@@ -4,6 +4,7 @@ extension WorkloadSpec {
         options: [
             PlanOption("journal", .flag, "its aimed restore has the host's journal"),
             PlanOption("loses_changes", .flag, "that restore loses a new amount and a new card"),
+            PlanOption("unsplit", .flag, "no split comes before that restore"),
             PlanOption("loses_debts", .flag, "only a restore, which loses invoices for debts"),
             PlanOption("closure", .flag, "a further merchant is closed for three days"),
             PlanOption(

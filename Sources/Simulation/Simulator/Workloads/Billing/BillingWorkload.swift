@@ -52,7 +52,7 @@ final class BillingWorkload: Workload {
                 let share = run.scenario.load.duration / plan.size * (office.isUndisturbed ? 0 : 1)
                 try run.world.run(for: share * (office.client.pick([0.1, 0.3, 0.5, 0.7]) ?? 0))
                 shop.act()
-                if plan.isAimed, step == 1 {
+                if plan.isAimed, step == 1, !plan.options.flag("unsplit") {
                     run.operations.orders.split(at: office.scope.merchant.stem.slot)
                 }
                 let fault = plan.isAimed ? RenewalFault.allCases[step % 3] : nil
