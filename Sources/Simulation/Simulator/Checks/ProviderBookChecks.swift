@@ -34,6 +34,7 @@ final class ProviderBookChecks {
             found = try differences(
                 from: GatewaySnapshot.read(run.gateway, withMoney: true).money, pooled)
         }
+        found += try reserveDifferences(from: books.snapshot.money)
         guard let ended, !run.operations.mayHaveLost(archivedAt: ended.at) else { return found }
         run.count("ended_days_compared")
         guard case let again = try read(ended.period), again != ended.books else { return found }
@@ -73,6 +74,27 @@ final class ProviderBookChecks {
         }
             + (debts.sorted() == owed.sorted()
                 ? [] : ["P6 the listed debts \(debts) are not \(owed)"])
+    }
+
+    /// Reserves are empty once the books close, so only their turnover shows missing moves.
+    private func reserveDifferences(from money: [ShardMoney]) throws -> [String] {
+        var rest: [String: Int64] = [:]
+        for move in money.flatMap(\.adjustments) where move.isReserve && !move.owner.isLive {
+            let name = ShardMoney.name(
+                of: move.from, "\(move.owner.merchant)", move.amount.currency.code)
+            rest[name, default: 0] += abs(move.amount.minorUnits)
+        }
+        guard !rest.isEmpty else { return [] }
+        let first = CivilDay(run.world.parameters.wallStart).advanced(by: -1).firstOfMonth
+        let days = first..<run.calendar.today.advanced(by: 1).firstOfNextMonth
+        for row in try read(BooksPeriod(isLive: false, days: days))?.balances ?? []
+        where row.account == .merchantReserve {
+            rest[ShardMoney.name(of: row.account, row.party, row.currency.code), default: 0] -=
+                row.debits + row.credits
+        }
+        return rest.filter { $0.value != 0 }.sorted(by: <).map {
+            "P6 the turnover differs from the reserve's moves by \($1) in \($0)"
+        }
     }
 
     /// Nil for a period before the upgrade.
