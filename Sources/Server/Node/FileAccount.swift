@@ -105,7 +105,7 @@ actor FileAccountAdoption: NodePart {
                     if !hasProfiles { settings.profile = MerchantProfile() }
                     var command: AccountCommand? = .adopt(settings, keys: account.keys)
                     let replica = node.hosts.replicas[Int(host.group.rawValue)]
-                    if node.mayHaveNewMerchants, await replica.account(account.merchant) == nil {
+                    if await replica.account(account.merchant) == nil {
                         command = await ControlStore(node).adoption(
                             of: settings, keys: account.keys)
                     }

@@ -64,7 +64,6 @@ public actor Node: LoopActor {
     let linksWithCards: [String]
     /// The merchants of this node's file.
     package nonisolated let fileAccounts: [FileAccount]
-    nonisolated let mayHaveNewMerchants: Bool
     /// The fees of the file.
     package nonisolated let usualFees: FeeSchedule
     package nonisolated let firstTestLead: Int64
@@ -150,7 +149,6 @@ public actor Node: LoopActor {
         aside = AsideKeeper(router, folder: configuration.dataDirectory, in: environment)
         transfers = LeadershipTransfer(cluster, hosts: hosts)
         (fileAccounts, usualFees) = (FileAccount.all(in: configuration), configuration.gateway.fees)
-        mayHaveNewMerchants = configuration.mayHaveNewMerchants
         linkShards = LinkShards(parts: parts, writer: writer, directory: router.links)
         rotation = KeyRotation(
             vault, Resealer(hosts: hosts, linkShards, router, cards, journal), cluster,

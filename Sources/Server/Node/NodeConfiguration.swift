@@ -21,9 +21,6 @@ public struct NodeConfiguration: Sendable {
     /// Services that come before the program's own, as a simulation brings them.
     package var furtherServices: @Sendable (ShardGateway) -> [any ShardService] = { _ in [] }
     public var merchants: [MerchantDirectory.Entry]
-    /// False where `merchants` are as old as the cluster, as in a simulation: no default control
-    /// can apply to them.
-    package var mayHaveNewMerchants = true
     public var publishableKeys: [MerchantDirectory.PublishableKey] = []
     public var gateway: GatewayOptions
     public var api: MerchantAPILimits

@@ -52,7 +52,6 @@ package actor ControlStore: NodePart {
     /// The command that makes the account of a merchant of the files. Nil while the defaults are
     /// not known.
     func adoption(of settings: AccountSettings, keys: [APIKeyDraft]) async -> AccountCommand? {
-        guard node.mayHaveNewMerchants else { return .adopt(settings, keys: keys) }
         // A node that has just started may not know yet that the cluster has controls.
         if !cluster.version.supports(.merchantControls), await !cluster.confirmsVersion() {
             return nil

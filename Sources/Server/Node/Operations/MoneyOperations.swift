@@ -184,7 +184,7 @@ package actor MoneyOperations: NodePart {
         guard account != nil || node.fileAccounts.contains(where: { $0.merchant == owner.merchant })
         else { throw .noSuchMerchant }
         // With a bank account, it would be paid before it has the default controls.
-        if account == nil, node.mayHaveNewMerchants {
+        if account == nil {
             guard let defaults = await ControlStore(node).defaults() else { throw .noLeader }
             guard defaults.all.isEmpty else { throw .noSuchMerchant }
         }

@@ -391,7 +391,6 @@ final class SimulatedNode: @unchecked Sendable {
                     jurisdiction: plan.jurisdiction(
                         ofShard: merchant.stem.slot.shard(of: shardCount), of: shardCount))
             }, segmentByteCount: 512 << 10)
-        configuration.mayHaveNewMerchants = false
         configuration.connectors = settings.connectors
         configuration.gateway.routing = settings.routing
         configuration.gateway.identities = settings.identities
