@@ -68,6 +68,12 @@ struct SearchTests {
         #expect(lostRouteCount >= 10)
     }
 
+    @Test("keeps one link, also where no load is left that needs it")
+    func lastLink() throws {
+        let small = try PlanShrinker.shrink(read(crowded)) { $0.has(.partition) }
+        #expect(small.cluster.links.count == 1)
+    }
+
     @Test("shrinks a plan to the parts that its failure needs, by way of valid files")
     func shrinking() throws {
         let small = try PlanShrinker.shrink(read(crowded)) { plan throws in

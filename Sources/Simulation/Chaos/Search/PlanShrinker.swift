@@ -81,7 +81,11 @@ public enum PlanShrinker {
         for name in plan.cluster.options.names { edits.append { $0.cluster.options[name] = nil } }
         for name in plan.cluster.bounds.names { edits.append { $0.cluster.bounds[name] = nil } }
         for link in plan.cluster.links.reversed() {
-            edits.append { $0.cluster.links.removeAll { $0.name == link.name } }
+            edits.append {
+                // A file without links reads as one with the default link.
+                guard $0.cluster.links.count > 1 else { return }
+                $0.cluster.links.removeAll { $0.name == link.name }
+            }
             for name in link.options.names {
                 edits.append {
                     $0.cluster.links.change(link.name, \.name) { $0.options[name] = nil }
