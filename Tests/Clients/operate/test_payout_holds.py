@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 import stripe
 from support.console import join
-from support.demo import Demo
+from support.demo import Demo, run
 from support.money import Merchant, advance, operate
 from support.site import refused
 from support.waiting import eventually
@@ -81,8 +81,9 @@ def test_only_new_merchants_get_the_defaults(own_demo: Demo) -> None:
     before = Merchant(own_demo)
     operate(own_demo, "controls", "set", *default, "--basis-points", 1250, "--period", "90d")
     during = Merchant(own_demo)
-    assert "controls: rolling-reserve" in own_demo.tell("merchants", "create", "--name", "New")
+    created = run("merchants", "create", "--name", "New", "--dir", own_demo.folder)
     assert operate(own_demo, "controls", "lift", *default)["controls"] == []
+    assert "controls: rolling-reserve" in created.stdout
     shown = [
         [it["words"] for it in operate(own_demo, "controls", "show", "--merchant", id)["controls"]]
         for id in (before.id, during.id, Merchant(own_demo).id)
@@ -95,7 +96,7 @@ def test_no_amount_is_dropped_and_an_idle_lift_says_so(own_demo: Demo) -> None:
     page = control(shop, "set", "fixed-reserve", "--amount", "usd:5000", "--amount", "eur:100")
     assert all(it in page["controls"][0]["words"] for it in ("$50.00", "€1.00"))
     lift = ("controls", "lift", "pause", "--merchant", shop.id, "--reason", REASON)
-    assert "no pause is set" in own_demo.tell(*lift)
+    assert "no pause is set" in run(*lift, "--dir", own_demo.folder).stdout
 
 
 def test_wrong_terms_are_refused_with_their_remedy(own_demo: Demo) -> None:
