@@ -7,6 +7,9 @@ import Processors
 struct MethodChecks {
     let compared: [PaymentComparison]
     private let orders: [MethodShop.Order]
+    /// The ids of the failed payments into which a copy has adopted a lost attempt. That has an
+    /// unknown card in place of its method, so only `MoneyChecks` compares their money.
+    private let resumed: [String]
     /// The ids of the open breaks at Adyen, which cannot be asked for a refusal that was lost.
     private let reported: Set<String>
     /// By the reference of their attempt.
@@ -19,6 +22,11 @@ struct MethodChecks {
                 && $0.payment.attempts.allSatisfy(\.isRegional)
         }
         orders = shop.orders
+        resumed = books.compared.filter { one in
+            let attempts = one.payment.attempts
+            guard one.isRestored, attempts.first?.isRegional == true else { return false }
+            return attempts.last?.method.instrument.lastFour == LastFour.blank
+        }.map { "\($0.payment.id)" }
         let atAdyen = compared.filter { $0.processors.contains { $0.kind == .adyen } }
         reported = Set(atAdyen.flatMap(\.breaks).map(\.id))
         journaled = Dictionary(grouping: compared.flatMap(\.theirs), by: \.attempt)
@@ -32,7 +40,7 @@ struct MethodChecks {
         if Set(payments.map(\.terms.amount)).count != payments.count {
             found.append("P2 an order has two payments")
         }
-        let ids = Set(payments.map { "\($0.id)" })
+        let ids = Set(payments.map { "\($0.id)" }).union(resumed)
         found += orders.filter { !$0.isLost }.compactMap(\.id).filter { !ids.contains($0) }
             .map { "P1 \($0) is lost" }
         for one in compared where !one.hasCrossedRefund {
