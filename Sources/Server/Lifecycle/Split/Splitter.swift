@@ -278,6 +278,8 @@ actor Splitter: LoopActor {
 
     /// Never interrupts a request: an attempt that a new gateway finds would be reversed.
     private func fence(_ work: inout Work, patience: Duration) async -> SplitInstance.Outcome {
+        // No request waits for an archive that is down or far behind.
+        guard await archive?.catchUp(with: work.gateway) != false else { return .failed }
         let services = work.gateway.services.all
         for service in services { await service.pause() }
         var outcome = await sendChanges(&work, isPatient: false)
@@ -288,7 +290,15 @@ actor Splitter: LoopActor {
             while isBusy, loop.now < end, !isOver { await loop.sleep(for: .milliseconds(5)) }
             outcome = .failed
             if !isBusy, let next = await successor(of: work.gateway) {
-                outcome = await commitFence(&work)
+                // Postings and the links' books stay here. A restore that had the child's payments
+                // without this log's last entries would lack their other side for good.
+                var isArchived: Bool? = true
+                if let archive {
+                    isArchived = nil
+                    loop.spawn { isArchived = await archive.catchUp(with: next) && !self.isOver }
+                }
+                while isArchived == nil, loop.now < end { await loop.sleep(for: .milliseconds(5)) }
+                if isArchived == true { outcome = await commitFence(&work) }
                 work.gateway = next
                 await shard.begin(next)
             }
