@@ -148,9 +148,10 @@ extension Payment {
             case .reversed(.timedOut), .reversed(.connectionLost), .reversed(.mismatchedAnswer):
                 hasAttemptsLeft
             case .reversed(.abandoned): hasAttemptsLeft && !attempts[number].wasChallenged
-            // Its hold has lapsed unseen: an issuer's decline has a code. It then ends by its age.
+            // Its hold has lapsed, or a restore has lost its close: an issuer's decline has a code.
             case .declined(let decline) where decline == Decline(reason: .generic):
-                deferral.map { $0.expires <= now } ?? false
+                hasAttemptsLeft && attempts[number].arrangement != nil
+                    || (deferral.map { $0.expires <= now } ?? false)
             case .declined(let decline): hasAttemptsLeft && decline.isTransient
             case .reversed(.blocked), .pending, .accepted, .reversing, .authorized, .captured,
                 .voided:

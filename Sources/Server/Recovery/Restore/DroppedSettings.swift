@@ -71,6 +71,8 @@ package struct DroppedSettings: Sendable {
                     switch fact {
                     // The sale may have waited on after such a decline.
                     case .declined(_, let decline, _) where decline.isTransient: continue
+                    case .declined(_, let decline, _) where decline == Decline(reason: .generic):
+                        continue
                     case .approved, .declined, .canceled, .deferral(.ended):
                         later[.payment(scope.payment, in: group)] = nil
                     default: continue
