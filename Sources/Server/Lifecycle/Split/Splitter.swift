@@ -278,8 +278,11 @@ actor Splitter: LoopActor {
 
     /// Never interrupts a request: an attempt that a new gateway finds would be reversed.
     private func fence(_ work: inout Work, patience: Duration) async -> SplitInstance.Outcome {
-        // No request waits for an archive that is down or far behind.
-        guard await archive?.catchUp(with: work.gateway) != false else { return .failed }
+        // No request waits for an archive that is down, or too slow for this try.
+        let limit = loop.now + patience / 2
+        guard await archive?.catchUp(with: work.gateway) != false, loop.now <= limit else {
+            return .failed
+        }
         let services = work.gateway.services.all
         for service in services { await service.pause() }
         var outcome = await sendChanges(&work, isPatient: false)

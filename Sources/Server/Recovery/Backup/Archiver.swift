@@ -334,7 +334,9 @@ package actor Archiver: LoopActor {
         }
         if let hole { head.index = min(head.index, hole - 1) }
         let catalog = await replica.catalog()
-        head.stamp = gateway.clock.nextStamp()
+        // At a split's fence the gateway has not begun, so its clock does not know the log yet.
+        let last = gateway.services.all.isEmpty ? await replica.facts().stamp : nil
+        head.stamp = last ?? gateway.clock.nextStamp()
         guard await replica.host.readBarrier(), gateway.mayAct else {
             throw ArchiveError.leaderChanged
         }
@@ -355,7 +357,7 @@ package actor Archiver: LoopActor {
         }
         // The rest is compacted.
         if head.index < end { (head.wholeAfter, head.index) = (end, end) }
-        head.silentFrom = silence(after: gateway.clock.nextStamp())
+        head.silentFrom = silence(after: last ?? gateway.clock.nextStamp())
         try await run { [head] in try $0.write(head, of: catalog.history) }
         (written, behindSince) = ((gateway.term, head), nil)
         stored = (catalog.history, head.index)
