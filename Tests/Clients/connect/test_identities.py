@@ -203,6 +203,8 @@ def test_a_restored_cluster_finds_its_payments_and_repeats_no_stan(original):
     original.v1.refunds.create({"payment_intent": logged.id, "amount": 1})
     original.back_up()
     with original.site.without_archive():
+        # The log and the journal each have a part of this payment, which the report counts once.
+        original.v1.refunds.create({"payment_intent": logged.id, "amount": 2})
         shop.pay(1502, capture_method="manual")
         with pytest.raises(stripe.CardError):
             shop.pay(1503, "chargeDeclined")

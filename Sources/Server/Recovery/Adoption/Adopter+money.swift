@@ -39,7 +39,7 @@ extension Adopter {
                 let more = try await adopt(given, known)
                 guard !more.isEmpty else { continue }
                 facts += more
-                count += 1
+                count += await isCounted(more) ? 0 : 1
                 if let known { changed.insert(known) }
             } catch { conflicts.append("\(record.link) \(record.reference): \(error)") }
         }
@@ -50,6 +50,16 @@ extension Adopter {
             }
         }
         return .done(count: UInt64(count), conflicts: conflicts)
+    }
+
+    /// Whether a record's facts are of a payment that the report has from the replay already.
+    private func isCounted(_ facts: [ShardEvent]) async -> Bool {
+        guard let tally, let position = await replica.replayPosition() else { return false }
+        for case .payment(let scope, _, _) in facts {
+            guard let known = await replica.payment(scope.payment) else { return false }
+            return tally.includes(known, position)
+        }
+        return false
     }
 
     private func commitAdopted(_ facts: [ShardEvent]) async throws {
@@ -162,7 +172,7 @@ extension Adopter {
                 }
                 let more = try await adopt(record, in: window)
                 facts += more
-                count += more.isEmpty ? 0 : 1
+                if !more.isEmpty, await !isCounted(more) { count += 1 }
             } catch { conflicts.append("\(record.source) \(record.reference.attempt): \(error)") }
             if facts.count >= factCountMax || place == records.count - 1, !facts.isEmpty {
                 try await commitAdopted(facts)

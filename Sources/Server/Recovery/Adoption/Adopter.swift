@@ -28,7 +28,7 @@ actor Adopter: LoopActor {
     private(set) var laterAttempts: [String: [(merchant: MerchantID, trace: AcquirerTrace)]] = [:]
     /// Nil until this term has read the later log.
     var named: NamedPayments?
-    private var tally: ReplayTally?
+    private(set) var tally: ReplayTally?
     /// Whether the later log was replayed to its end.
     private var isWhole = false
     private var takeover: BackupAnswer?

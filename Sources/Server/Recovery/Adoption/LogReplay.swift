@@ -239,6 +239,11 @@ struct ReplayTally {
 
     var paymentCount: Int { newPaymentCount + changedPayments.count }
 
+    func includes(_ payment: Payment, _ position: ReplayPosition) -> Bool {
+        changedPayments.contains(payment.id)
+            || position.isLater(payment.created, isLive: payment.isLive)
+    }
+
     fileprivate mutating func count(
         _ facts: [ShardEvent], in replica: Replica<GatewayMachine>, _ position: ReplayPosition
     ) async {
