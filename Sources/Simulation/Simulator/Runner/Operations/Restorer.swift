@@ -1,3 +1,4 @@
+import Chaos
 import Primitives
 import Recovery
 import Topology
@@ -141,9 +142,17 @@ final class Restorer {
         run.injector.enter(.dead)
     }
 
+    /// A clock that is only a little ahead stays in the stamps, and so in the archive's silence.
+    private var toleratedLead: Duration {
+        run.scenario.steps.compactMap { step -> Duration? in
+            guard step.fault == .clockJump, case .time(let lead)? = step.amount else { return nil }
+            return (.zero...Self.silence).contains(lead) ? lead : nil
+        }.max() ?? .zero
+    }
+
     /// False where the copy can never open, as its original has run again.
     private func openCopy(_ order: RestoreOrder, of original: [SimulatedNode]) throws -> Bool {
-        try world.run(for: Self.silence)
+        try world.run(for: Self.silence + toleratedLead)
         copyCount += 1
         world.note("copy \(copyCount) is restored to \(order.point)")
         try gateway.startCopy(named: "copy\(copyCount)", restoredTo: order.point)
