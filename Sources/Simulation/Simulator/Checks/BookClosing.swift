@@ -45,6 +45,7 @@ struct BookClosing {
                 + staff.endPayoutBreaks(in: books)
                 + staff.failOrdersWithoutKeys(in: books)
                 + staff.returnSurplusesWithoutKeys(in: books)
+                + staff.bookSecondCases(in: books)
             let found = round == 0 ? [] : try MoneyChecks(books, run).violations()
             if round > 0 && open.isEmpty && found.isEmpty || round == Self.roundCountMax {
                 let causes = books.compared.filter { !$0.breaks.isEmpty }.flatMap(\.causes)

@@ -127,9 +127,9 @@ struct MoneyChecks {
                 owed[account, default: (0, 0)].all += entry.merchantNet
                 owed[account, default: (0, 0)].pending -= entry.sum(of: .merchantPending)
             }
-            // The shop itself may have refunded it.
+            // The shop itself may have refunded it, or the refund was adopted with its failure.
             if one.isReturnedCredit,
-                payment.isAdopted && payment.refunds[0].isAdopted
+                payment.isAdopted && payment.refunds[0].isAdopted && payment.amountRefunded > 0
                     || returns.contains(where: { $0.payment == payment.id })
             {
                 owed[account, default: (0, 0)].all += posted.first?.fee ?? 0

@@ -146,6 +146,9 @@ struct PaymentComparison {
         let isRefundUnmade = payment.effects.contains { effect in
             if case .refund = effect.kind { !made.contains(effect.trace.sequence) } else { false }
         }
+        // Adyen does not repeat a notice that the original has acknowledged.
+        let isRefusalLost =
+            losesNotices || precedesOpening && isRefundUnmade && payment.nextEffect == nil
         let hasOwnRefund = refunds.contains { $0.reference.isEmpty }
         let all: [(Cause, Bool)] = [
             (.elsewhere, theirs.contains(where: \.isElsewhere)),
@@ -160,7 +163,7 @@ struct PaymentComparison {
                                 > $0.captured
                     }
             ),
-            (.unconfirmed, losesNotices && isWaitingForAdyen),
+            (.unconfirmed, isRefusalLost && isWaitingForAdyen),
             (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),

@@ -129,6 +129,23 @@ final class RoutineOperator {
         return ended
     }
 
+    /// Books the row of a second case once a notice has told of that case. The gateway does so
+    /// itself only in the payment's shard. Returns the breaks that it has ended.
+    func bookSecondCases(in books: Books) throws -> [String] {
+        try books.snapshot.money.flatMap(\.breaksOfOthers).filter { found in
+            guard found.detail.contains("has another case"),
+                let one = books.compared.first(where: { $0.breaks.contains(found) }),
+                one.ours.disputeCount == one.theirs.reduce(0, { $0 + $1.count(.dispute) })
+            else { return false }
+            let (id, action) = (found.id, BreakAction.book(one.payment.id))
+            _ = try run.desk.operate {
+                [.break(try await MoneyOperations($0).end(id, action, note: "they have two"))]
+            }
+            counts["second_case_booked", default: 0] += 1
+            return true
+        }.map(\.summary)
+    }
+
     private func resend(_ id: String, as name: String) throws -> Bool {
         let answers = try run.desk.operate {
             [.resent(try await MoneyOperations($0).resend(id, note: "they have none"))]

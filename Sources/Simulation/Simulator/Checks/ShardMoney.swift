@@ -28,6 +28,8 @@ struct ShardMoney: Sendable {
     var adjustments: [Adjustment] = []
     /// The open ones.
     var breaks: [ClearingBreak] = []
+    /// Those of them that are about no payment of this shard, as after a split.
+    var breaksOfOthers: [ClearingBreak] = []
     var window = WindowOfDoubt()
     var balances: [(account: Account, sums: LedgerBalances)] = []
     /// The posted sums of the provider's accounts in both modes, by `name(of:_:_:)`.
@@ -48,6 +50,10 @@ struct ShardMoney: Sendable {
             money.adjustments.append(one)
         }
         money.breaks = await replica.openBreaks()
+        money.breaksOfOthers = money.breaks.filter { found in
+            guard let id = PaymentID(found.subject) else { return false }
+            return !books.payments.contains { $0.id == id }
+        }
         money.window = await replica.windowOfDoubt()
         var seen: Set<Account> = []
         let accounts =

@@ -111,7 +111,11 @@ struct RestoreChecks {
         guard one.payment.statusName == .requiresPaymentMethod else { return false }
         if one.payment.attempts.last?.isRegional == true, one.theirs.isEmpty { return false }
         guard let last = one.payment.attempts.last, case .reversed = last.state else { return true }
-        return last.arrangement != nil
+        // A Pix bank's id is too short to name a payment, so a retry's new code may end unpaid.
+        let isNewCode =
+            one.isRestored && !one.payment.isAdopted && one.theirs.contains { $0.kind == .pix }
+            && one.theirs.allSatisfy { $0.captured == $0.refunded }
+        return last.arrangement != nil && !isNewCode
     }
 
     private var payoutFaults: [String] {
