@@ -57,10 +57,13 @@ package struct DoubtEntry: Codable, Sendable {
             case .foreignFiles, .statements: "its files of every day through \(last.lastDay)"
             case .books where isExternal:
                 "its payment accounting reports of every day through \(last.localDays.upperBound)"
+            case .books where link != nil && link?.hasExternalSettlement == nil:
+                "its payment accounting reports through \(last.localDays.upperBound) (a batch "
+                    + "will do if Adyen settles all payments of this link: then set "
+                    + "external_settlement: false in every node's file)"
             case .books where link?.connector == "adyen":
                 "its payment accounting reports through \(last.localDays.upperBound), or without "
-                    + "them a batch that has passed the opening, by \(last.lastDay) (if another "
-                    + "acquirer settles some payments, set external_settlement now)"
+                    + "them a batch that has passed the opening, by \(last.lastDay)"
             case .books:
                 "its list, or a report whose captures have passed the opening, "
                     + "at the latest that of \(last.lastDay)"

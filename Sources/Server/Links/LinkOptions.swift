@@ -30,7 +30,8 @@ public struct LinkOptions: Sendable {
     /// Whether an attempt, capture or refund is in the archive before it is sent.
     public var archivesFirst = false
     /// Whether another acquirer settles some payments, which the processor's batches then lack.
-    public var hasExternalSettlement = false
+    /// Nil where nobody has said so, and real money depends on it.
+    public var hasExternalSettlement: Bool? = false
     /// The party that the processor pays, and whose credential is used.
     public var payee = Payee.gateway
     /// Whether the account is cleared for card numbers, as every ISO 8583 host's is.

@@ -64,7 +64,7 @@ extension SharedSettings {
                 }
             }
             if link.archivesFirst { links.add("archive_first") }
-            if link.hasExternalSettlement { links.add("external_settlement") }
+            if link.hasExternalSettlement == true { links.add("external_settlement") }
             if link.methods != [.card] { links.add(link.methods.map(\.rawValue)) }
             if let kind = link.webKind {
                 links.add("\(kind) \(link.payee) \(link.takesCardNumbers)")

@@ -43,7 +43,10 @@ enum WebLinkPart {
         link.payee = paidTo == .merchant ? .merchant : .gateway
         link.takesCardNumbers = try section.flag("card_numbers", else: link.takesCardNumbers)
         link.hasExternalSettlement = try section.flag("external_settlement", else: false)
-        if link.hasExternalSettlement, kind != "adyen" {
+        if kind == "adyen", link.isLive, !section.has("external_settlement") {
+            link.hasExternalSettlement = nil
+        }
+        if link.hasExternalSettlement == true, kind != "adyen" {
             throw section.failure(
                 "external_settlement", "only a link of kind adyen has this setting",
                 remedy: "remove it")
@@ -101,15 +104,13 @@ enum WebLinkPart {
             }
         }
         let omitted = link.omittedParameters.map(ConfigurationTree.text)
+        let isExternal = kind == "adyen" ? link.hasExternalSettlement : nil
         let values: [(String, ConfigurationTree?)] = [
             ("kind", .text(kind)), ("addresses", .mapping(others)),
             ("authority", web.authority.map { .text($0) }),
             ("paid_to", .text(link.payee == .merchant ? "merchant" : "gateway")),
             ("card_numbers", .flag(link.takesCardNumbers)),
-            (
-                "external_settlement",
-                link.hasExternalSettlement ? ConfigurationTree.flag(true) : nil
-            ),
+            ("external_settlement", isExternal.map { .flag($0) }),
             ("omit_parameters", omitted.isEmpty ? nil : .list(omitted)),
             ("requests_per_second", web.requestsPerSecond.map { .number($0) }),
         ]

@@ -57,13 +57,16 @@ def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
         assert words in told
 
 
-def test_a_link_keeps_its_external_settlement(folder: Path) -> None:
-    link = "  - {name: amex, kind: adyen, mode: live, external_settlement: true,\n"
+@pytest.mark.parametrize("value", ["true", "false", None])
+def test_a_link_keeps_its_external_settlement(folder: Path, value: str | None) -> None:
+    setting = f" external_settlement: {value}," if value else ""
+    link = f"  - {{name: amex, kind: adyen, mode: live,{setting}\n"
     link += "     address: 'https://127.0.0.1:4'}\n"
     text = (folder / "shop/eu-1/node.yaml").read_text()
     (folder / "shop/eu-1/amex.yaml").write_text(text.replace("\nlinks:\n", "\nlinks:\n" + link))
     told = run("chaos", "explain", scenario(folder, "nodes: [shop/eu-1/amex.yaml]"))
-    assert "amex awaits its accounting reports" in told.stdout, told.stderr
+    assert told.returncode == 0, told.stderr
+    assert ("amex awaits its accounting reports" in told.stdout) == (value != "false")
 
 
 @pytest.mark.long

@@ -140,6 +140,21 @@ func readsWebLinks() throws {
     #expect(simulated.allSatisfy { $0?.hasPrefix("http://localhost:9/") == true })
 }
 
+@Test(
+    "Only its file says that a live Adyen account has no external settlement, also when shown",
+    arguments: [
+        ("mode: live", nil), ("mode: test", false),
+        ("mode: live; external_settlement: false", false),
+        ("mode: live; external_settlement: true", true),
+    ] as [(String, Bool?)])
+func readsExternalSettlement(keys: String, expected: Bool?) throws {
+    let text = withLink("kind: adyen; address: http://localhost:9; \(keys)")
+    let file = try NodeFile(path: "node.yaml", text: text)
+    #expect(file.configuration.links[0].hasExternalSettlement == expected)
+    let shown = file.effective.yaml.firstMatch(of: /external_settlement: (\w+)/)
+    #expect(shown.flatMap { Bool(String($0.1)) } == expected)
+}
+
 private let debits =
     "kind: sepa; mode: test; folder: f; account: {name: A, iban: DE02120300000000202051}"
 

@@ -102,14 +102,20 @@ package enum ScenarioNodeFiles {
                 && ["acquirer", "bank", "balancer"].contains(link.name)
             let name = isTaken ? "\(link.name)-link" : link.name
             if isTaken { files.notes.append("Steps know \(link.name) as \(name).") }
-            if link.hasExternalSettlement {
+            if link.hasExternalSettlement != false {
                 files.notes.append("After a restore, \(link.name) awaits its accounting reports.")
             }
+            let external: String? =
+                switch link.hasExternalSettlement {
+                case true?: "true"
+                case false?: nil
+                case nil: "unknown"
+                }
             let options: PlanOptions = [
                 "name": name, "timeout": PlanTime.text(link.answerTimeout),
                 "quiet": PlanTime.text(link.quietPeriod),
                 "archive_first": link.archivesFirst ? "true" : nil,
-                "external_settlement": link.hasExternalSettlement ? "true" : nil,
+                "external_settlement": external,
             ]
             cluster.links.append(LinkPlan(kind, options))
             files.linkNames.append(link.name)

@@ -83,7 +83,9 @@ actor LinkCheck: LoopActor {
         if let books {
             let check = ReportCheck(account: account, books: books, position: position)
             reports = [await check.run()]
-            if account.link.options.hasExternalSettlement { reports.append(await check.daily()) }
+            if account.link.options.hasExternalSettlement == true {
+                reports.append(await check.daily())
+            }
         }
         let options = account.link.options
         let opensPage = options.methods.contains(.card) && (options.isLive || !isHarmless)

@@ -52,7 +52,7 @@ struct WindowReader {
             let newest = doubts.values.max(by: { $0.end < $1.end })
         else { return true }
         let (first, last) = (oldest.localDays.lowerBound, newest.localDays.upperBound)
-        let isNeeded = client.link.hasExternalSettlement
+        let isNeeded = client.link.hasExternalSettlement == true
         var isOverdue = CivilDay(now.advanced(byMilliseconds: newest.lead)) > last.advanced(by: 2)
         let closing = try await client.dailyReport(of: last)
         if closing == nil, isNeeded, !isOverdue {
@@ -147,10 +147,10 @@ struct WindowReader {
         for place in covered { _ = await close(at: place) }
     }
 
-    /// Batches lack the payments that another acquirer settles. An account that is known to have
-    /// some needs its daily reports. Any other awaits them if it has them, until `lastDay`.
+    /// Batches lack the payments that another acquirer settles. An account that may have some
+    /// needs its daily reports. Any other awaits them if it has them, until `lastDay`.
     private func awaitsDays(_ doubt: Doubt, after batch: ProcessorBatch) async -> Bool {
-        if client.link.hasExternalSettlement { return true }
+        guard client.link.hasExternalSettlement == false else { return true }
         let hasTime = batch.day < doubt.lastDay
         for place in view.places {
             if case .breaks(let found)? = await ask(.window(.obstacles), of: place) {

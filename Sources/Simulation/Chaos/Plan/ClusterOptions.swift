@@ -18,7 +18,9 @@ extension PlanOption {
         PlanOption("timeout", .time, "the time for an answer"),
         PlanOption("quiet", .time, "its quiet period"),
         PlanOption("archive_first", .flag, "sends an order only once the archive has it"),
-        PlanOption("external_settlement", .flag, "Adyen's daily reports close a restore's window"),
+        PlanOption(
+            "external_settlement", .choice(["true", "false", "unknown"]),
+            "Adyen's daily reports close a restore's window; unknown has them only on request"),
     ]
 
     /// Further keys of a link of the kind `iso8583`.

@@ -48,7 +48,8 @@ final class Counterparts {
                 processor.link.methods = connector.abilities.methods.filter { $0 != .card }
             }
             processor.link.take(plan.options)
-            processor.account.settings.hasDailyReports = processor.link.hasExternalSettlement
+            processor.account.settings.hasDailyReports =
+                processor.link.hasExternalSettlement == true
             return processor
         }
         link.take(host?.options ?? [:])
@@ -151,6 +152,6 @@ extension LinkOptions {
         answerTimeout = options.time("timeout") ?? answerTimeout
         quietPeriod = options.time("quiet") ?? quietPeriod
         archivesFirst = options.flag("archive_first")
-        hasExternalSettlement = options.flag("external_settlement")
+        hasExternalSettlement = Bool(options["external_settlement"] ?? "false")
     }
 }

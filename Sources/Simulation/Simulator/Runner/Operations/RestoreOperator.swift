@@ -66,6 +66,7 @@ final class RestoreOperator {
                 let adyen = others.processors.first(where: { $0.link.name == source.link }),
                 adyen.kind == .adyen, !adyen.link.isLive
             else { continue }
+            if adyen.link.hasExternalSettlement == nil { adyen.generateDailyReports() }
             let (today, since) = (run.calendar.today, openSince[name] ?? run.calendar.today)
             openSince[name] = since
             guard today > since.advanced(by: ProcessorTerms.holdDayCount) else { continue }
@@ -74,7 +75,7 @@ final class RestoreOperator {
             }
             var needsDays = false
             for case .breaks(let all) in answers where all.contains(where: { $0.source == name }) {
-                needsDays = !adyen.link.hasExternalSettlement
+                needsDays = adyen.link.hasExternalSettlement == false
             }
             if !needsDays, adyen.link.takesCardNumbers,
                 adyen.credential?.merchant == source.merchant

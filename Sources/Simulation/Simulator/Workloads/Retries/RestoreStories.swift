@@ -200,6 +200,7 @@ struct RestoreStories {
         try run.desk.wait("the new capture") { count(.capture) >= 3 }
         adyen.tell("settle")
         try run.world.run(for: .seconds(5))
+        adyen.generateDailyReports()
         try BookClosing(run).passDay(2)
         try run.desk.wait("the retry's charge") {
             try shop.client.get("\(Self.path)/\(lost[0])")["status"]?.text == "succeeded"

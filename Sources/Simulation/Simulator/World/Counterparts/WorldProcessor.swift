@@ -188,6 +188,14 @@ final class WorldProcessor: @unchecked Sendable {
         savedCards = host.savedCards
     }
 
+    /// As an operator does in Adyen's Customer Area, also for past days.
+    func generateDailyReports() {
+        guard !account.settings.hasDailyReports else { return }
+        account.settings.hasDailyReports = true
+        let accounts = [account] + others.map(\.account)
+        perform { $0.set(accounts: accounts) }
+    }
+
     /// Takes a request of another caller than the gateway.
     func take(_ request: WebRequest) {
         guard let host else { return }
