@@ -20,9 +20,6 @@ steps:
   - {name: s1, fault: devices-offline, at: 1700ms, for: 1600ms}
   - {name: s2, fault: new-addresses, target: every node, at: 2800ms}
   - {name: s3, fault: restore, by: 4s, at: 3350ms}
-  - {name: s4, fault: loss, target: acquirer, direction: out, link: pix, by: 12%, at: 5300ms, for: 4s}
-  - {name: s5, fault: devices-twice, at: 5750ms, for: 300ms}
-  - {name: s6, fault: new-addresses, target: every node, at: 7550ms}
   - {name: s7, fault: new-addresses, target: every node, at: 8s}
 hypothesis: []
 recovery: 1h

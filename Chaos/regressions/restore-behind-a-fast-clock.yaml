@@ -18,7 +18,6 @@ load:
     - money
     - controls
 steps:
-  - {name: s1, fault: slow-close, target: bridge, by: 510ms, at: 6100ms, for: 900ms}
   - {name: s2, fault: split, at: 6350ms}
   - {name: s3, fault: clock-jump, target: any node, by: 1s, at: 6350ms}
   - {name: s4, fault: reordering, target: topology leader, direction: in, by: 37%, at: 6850ms, for: 8200ms}

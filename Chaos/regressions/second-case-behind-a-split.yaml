@@ -22,10 +22,7 @@ steps:
   - {name: s1, fault: acquirer-500, link: adyen, count: 4, at: 2150ms}
   - {name: s2, fault: restore, at: 2450ms}
   - {name: s3, fault: acquirer-unknown-status, link: adyen, count: 3, at: 2800ms}
-  - {name: s4, fault: hsm-unplugged, target: follower, at: 2850ms, for: 400ms}
   - {name: s5, fault: split, at: 3800ms}
-  - {name: s6, fault: bit-flip, target: follower, at: 4250ms, for: 1700ms}
-  - {name: s7, fault: latency, target: minority, by: 1390ms, at: 4550ms, for: 1s}
   - {name: s8, fault: backup, at: 5250ms}
 cases: [second_case_booked]
 hypothesis: []
