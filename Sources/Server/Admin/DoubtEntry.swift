@@ -58,9 +58,10 @@ package struct DoubtEntry: Codable, Sendable {
             case .books where isExternal:
                 "its payment accounting reports of every day through \(last.localDays.upperBound)"
             case .books where link != nil && link?.hasExternalSettlement == nil:
-                "its payment accounting reports through \(last.localDays.upperBound) (a batch "
-                    + "will do if Adyen settles all payments of this link: then set "
-                    + "external_settlement: false in every node's file)"
+                "its payment accounting reports of \(last.localDays.lowerBound) through "
+                    + "\(last.localDays.upperBound) (have them generated; or, if Adyen settles "
+                    + "all payments of this link, set external_settlement: false in every node's "
+                    + "file, so that a later batch can close it)"
             case .books where link?.connector == "adyen":
                 "its payment accounting reports through \(last.localDays.upperBound), or without "
                     + "them a batch that has passed the opening, by \(last.lastDay)"

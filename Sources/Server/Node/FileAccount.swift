@@ -65,6 +65,10 @@ extension SharedSettings {
             }
             if link.archivesFirst { links.add("archive_first") }
             if link.hasExternalSettlement == true { links.add("external_settlement") }
+            // A file without the key keeps the digest that it has in older releases.
+            if link.hasExternalSettlement == false, link.isLive, link.webKind == "adyen" {
+                links.add("no external_settlement")
+            }
             if link.methods != [.card] { links.add(link.methods.map(\.rawValue)) }
             if let kind = link.webKind {
                 links.add("\(kind) \(link.payee) \(link.takesCardNumbers)")

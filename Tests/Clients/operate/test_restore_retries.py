@@ -222,3 +222,23 @@ def test_an_overdue_daily_report_keeps_the_window_open(site: Site, tmp_path: Pat
         assert checked(copy) == "passed"
         adyen.set_accounts([lacking() | {"daily_reports": False}])
         assert checked(copy) == "failed"
+
+
+def test_a_live_link_is_asked_whether_adyen_settles_all(site: Site, tmp_path: Path) -> None:
+    def is_warned(cluster: SiteCluster) -> bool:
+        return "lacks external_settlement" in run("doctor", *cluster.asked, timeout=300).stdout
+
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        original = cluster_at(site, adyen, mode="live")
+        assert is_warned(original)
+        copy = lost_after(original, lambda: None)
+        opened(copy)
+        copy.await_all_ready()
+        assert "set external_settlement: false" in window(copy)["awaits"]
+
+        copy.kill(*copy.names)
+        [link] = copy.sections["links"]
+        copy.configure(copy.files[0], links=[link | {"external_settlement": "false"}])
+        copy.start()
+        assert "or without them a batch" in eventually(lambda: window(copy)["awaits"])
+        assert not is_warned(copy)

@@ -29,7 +29,9 @@ struct MoneyFindings {
             return [Reading.silent]
         }
         return withLinks { links in
-            links.flatMap { link in regions.map { state(of: link, in: $0) } + warnings(of: link) }
+            links.flatMap { link in
+                regions.map { state(of: link, in: $0) } + warnings(of: link) + settlement(of: link)
+            }
         }
     }
 
@@ -86,6 +88,17 @@ struct MoneyFindings {
             .warning(
                 "\(link.name) has no TLS",
                 "unless a tunnel encrypts its cards, add tls to it \(Finding.restart)")
+        ]
+    }
+
+    private func settlement(of link: SetupPage.Link) -> [Finding] {
+        guard link.isSettlementUnknown == true else { return [] }
+        return [
+            .warning(
+                "\(link.name) lacks external_settlement, so after a restore payouts would wait "
+                    + "for accounting reports that it may not have",
+                "set it to false if Adyen settles all payments, and otherwise to true, "
+                    + "\(Finding.restart) (docs/reference/links/adyen.md)")
         ]
     }
 

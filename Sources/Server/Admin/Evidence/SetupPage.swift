@@ -31,6 +31,8 @@ package struct SetupPage: Codable, Sendable {
         package let paysMerchants: Bool
         /// Whether cards are entered on the processor's page.
         package let usesProcessorPage: Bool
+        /// Whether the file lacks a needed `external_settlement`; older releases leave it out.
+        package let isSettlementUnknown: Bool?
         /// The last one with each outcome since the node's start.
         package let notifications: [Notification]
     }
@@ -69,6 +71,7 @@ package struct SetupPage: Codable, Sendable {
                     needsNoticeSecret: await store.needsNoticeSecret(link.name),
                     paysMerchants: link.payee == .merchant,
                     usesProcessorPage: link.methods.contains(.card) && !link.takesCardNumbers,
+                    isSettlementUnknown: link.hasExternalSettlement == nil,
                     notifications: last.map { Notification(outcome: $0, at: CivilText.text($1)) }))
         }
         for source in money.sources where source.isLive {

@@ -52,7 +52,7 @@ struct WindowReader {
             let newest = doubts.values.max(by: { $0.end < $1.end })
         else { return true }
         let (first, last) = (oldest.localDays.lowerBound, newest.localDays.upperBound)
-        let isNeeded = client.link.hasExternalSettlement == true
+        let isNeeded = client.link.hasExternalSettlement != false
         var isOverdue = CivilDay(now.advanced(byMilliseconds: newest.lead)) > last.advanced(by: 2)
         let closing = try await client.dailyReport(of: last)
         if closing == nil, isNeeded, !isOverdue {
