@@ -22,6 +22,8 @@ final class SimulationRun {
     var namedWorkloads: [(name: String, workload: any Workload)] = []
     /// Set before the start: the milliseconds after which each late joiner starts.
     var joins: ClosedRange<Int64>
+    /// The sanctions watches that rely on the cluster's one list being missing.
+    var listWatchCount = 0
     private(set) var counts: [String: Int] = [:]
     private var clientCounts: [String: Int] = [:]
 

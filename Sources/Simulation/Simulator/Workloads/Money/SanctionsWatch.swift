@@ -71,6 +71,7 @@ final class SanctionsWatch: @unchecked Sendable {
             return heldOn != nil
         }
         try BookClosing(run).passDay(4)
+        run.listWatchCount += 1
         let missing = try installWithoutContent()
         try clearHits()
         // The faults may have delayed a change of the account until today.
@@ -86,6 +87,8 @@ final class SanctionsWatch: @unchecked Sendable {
             found.append("\(payout["id"]?.text ?? "") was ordered under a hit, or without the list")
         }
         waitedCount = try shop.list("/v1/payouts", "status=pending").count
+        run.listWatchCount -= 1
+        try desk.wait("the other shops' checks") { run.listWatchCount == 0 }
         _ = try desk.operate {
             _ = try await PackStore($0).packShelf(
                 .sanctions, after: .rollBack(from: missing, at: $0.now))
