@@ -47,7 +47,7 @@ struct Bookkeeper {
                             in: portion.entries.map(\.line), of: source)
                     } catch { return nil }
                 }
-                if link.methods != [.card] { await payCustomers(in: portion, of: source) }
+                if link.methods != [.card] { await takeCredits(in: portion, of: source) }
                 await commit(portion, of: source, link, isAgreed: isAgreed)
             }
             return .accounts([await account(source)])
@@ -133,16 +133,22 @@ struct Bookkeeper {
 
     // MARK: Lines
 
-    /// Takes credits as notices where a success may change a customer, which no line's entry does.
-    private func payCustomers(in portion: BookPortion, of source: BookSource) async {
+    /// Takes credits as notices where a line's entry cannot: a success may change a customer, and
+    /// an adopted payment does not know that its payer sends the money.
+    private func takeCredits(in portion: BookPortion, of source: BookSource) async {
+        let methods = shard.routing.directory.connector(of: source.link).abilities.methods
         for line in portion.entries.map(\.line) {
             guard let credit = line.credit, let reference = line.reference,
                 let place = await treasury.attempt(reference.attempt, at: source),
-                let payment = await replica.payment(place.payment),
-                payment.mayChangeCustomer,
-                payment.attempts[place.number].isRegional,
-                payment.attempts[place.number].isUnresolved
+                let payment = await replica.payment(place.payment)
             else { continue }
+            let attempt = payment.attempts[place.number]
+            let isNeeded =
+                attempt.isRegional
+                ? payment.mayChangeCustomer && attempt.isUnresolved
+                : !methods.contains(.card) && attempt.creditID != nil
+                    && !payment.hasCounted(credit.id, at: source.link)
+            guard isNeeded else { continue }
             _ = await shard.take(
                 ProcessorNotice(reference, .received(credit)), link: source.link,
                 account: source.merchant)
