@@ -10,7 +10,7 @@ load:
   duration: 5s
   webhooks: false
   workloads:
-    - methods
+    - {kind: methods, aimed: true}
     - money
 steps:
   - {name: s2, fault: restore, by: 1s, at: 1050ms}
