@@ -137,6 +137,9 @@ struct Bookkeeper {
     /// an adopted payment does not know that its payer sends the money.
     private func takeCredits(in portion: BookPortion, of source: BookSource) async {
         let methods = shard.routing.directory.connector(of: source.link).abilities.methods
+        // Without the window's list, the adopted credit may be the one that the original returned.
+        let hasSurpluses =
+            !methods.contains(.card) && shard.window["\(source)"]?.closer != .operator
         for line in portion.entries.map(\.line) {
             guard let credit = line.credit, let reference = line.reference,
                 let place = await treasury.attempt(reference.attempt, at: source),
@@ -146,7 +149,7 @@ struct Bookkeeper {
             let isNeeded =
                 attempt.isRegional
                 ? payment.mayChangeCustomer && attempt.isUnresolved
-                : !methods.contains(.card) && attempt.creditID != nil
+                : hasSurpluses && attempt.creditID != nil
                     && !payment.hasCounted(credit.id, at: source.link)
             guard isNeeded else { continue }
             _ = await shard.take(
