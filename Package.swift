@@ -257,7 +257,7 @@ let server = layer(
             "Cluster",
             [
                 "Environment", "Gossip", "Journal", "Liveness", "PeerWire", "Primitives", "Raft",
-                "Resilience", "StateStore", "Topology",
+                "Resilience", "StateStore", "Topology", deque,
             ]),
         room("Archive", ["Cluster", "Environment", "Primitives", "StateStore"]),
         room(

@@ -253,6 +253,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case creditNotes
     /// The outbox of mail, and the links that mail carries.
     case mail
+    /// The index of the objects that name a customer, a card or another object.
+    case mentions
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -294,7 +296,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
             .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
             .restoreNotices, .postings, .merchantDebts, .merchantControls, .methodPrices, .turnover,
-            .fixedInvoices, .automaticTax, .creditNotes, .mail:
+            .fixedInvoices, .automaticTax, .creditNotes, .mail, .mentions:
             .twentySixth
         }
     }

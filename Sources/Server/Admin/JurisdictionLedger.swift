@@ -78,10 +78,8 @@ package actor JurisdictionLedger: NodePart {
             createdFrom: days.lowerBound.start.seconds,
             createdThrough: days.upperBound.start.seconds - 1)
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
-        let begun = loop.now
         let reply = await router.ask(.transactions(page), by: asker, deadline: deadline)
-        // A month's pages leave half of the time to payments.
-        await loop.sleep(for: min(loop.now - begun, .milliseconds(100)))
+        await cluster.budget.spend(WorkBudget.steps(forRows: page.limit), for: WorkParty(owner))
         guard case .success(let (found, hasMore)?) = reply, !(hasMore && found.isEmpty)
         else { return nil }
         return (found, hasMore)

@@ -43,8 +43,10 @@ package actor CardFileService: AnsweringService {
         case .key(let owner): return .key(try await importKey(of: owner))
         case .store(let owner, let key, let rows):
             var (store, outcomes) = (RowStore(shard, vault, of: owner), [RowOutcome]())
+            let end = shard.halfway(to: deadline)
             while outcomes.count < rows.count {
-                try await pause(deadline: deadline)
+                await shard.spend(RowStore.stepCount, for: owner, until: end)
+                try await waitForStore(deadline: deadline)
                 guard try await importKey(of: owner).fingerprint == key else {
                     throw .refused(.noKey)
                 }
@@ -64,7 +66,7 @@ package actor CardFileService: AnsweringService {
             {
                 throw shard.hasEnded ? .retry : .refused(.archiveIsAway)
             }
-            await shard.yieldToCallers()
+            await shard.spend(ExportPages.stepCount, for: owner, until: shard.halfway(to: deadline))
             guard
                 let page = await ExportPages(shard: shard, owner: owner).page(of: part, after: last)
             else { throw .retry }
@@ -73,11 +75,12 @@ package actor CardFileService: AnsweringService {
     }
 
     /// Keeps the store's backlog below the level from which payments are slowed.
-    private func pause(deadline: MonotonicInstant) async throws(AskFailure) {
-        repeat {
-            await shard.yieldToCallers()
-            guard loop.now < deadline, !shard.hasEnded else { throw .retry }
-        } while shard.replica.unwrittenCount > ShardGateway.unwrittenCountMax / 2
+    private func waitForStore(deadline: MonotonicInstant) async throws(AskFailure) {
+        while loop.now < deadline, !shard.hasEnded {
+            guard shard.replica.unwrittenCount > ShardGateway.unwrittenCountMax / 2 else { return }
+            await loop.sleep(for: .milliseconds(10))
+        }
+        throw .retry
     }
 
     // MARK: The book

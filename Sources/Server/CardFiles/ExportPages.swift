@@ -17,6 +17,8 @@ struct ExportPages: Sendable {
     private static let portionRowCount = 100
     /// Each page costs a call of the command, and a round of heartbeats.
     private static let portionCountMax = 10
+    /// The work of a page, whose cards bring their customers.
+    static let stepCount = 2 * WorkBudget.steps(forRows: portionRowCount * portionCountMax)
     /// A portion and a page end behind this size. Twice that is well within a frame between nodes.
     private static let byteCountMax = 512 << 10
 

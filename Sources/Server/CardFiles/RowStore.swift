@@ -16,8 +16,10 @@ struct RowStore: Sendable {
     private let owner: MerchantMode
     private var finder: RowFinder
 
-    /// The rows of one entry: a few milliseconds of the loop.
-    private static let rowCountMax = 32
+    /// The rows of one entry: some ten milliseconds of the loop, or beside callers a few.
+    private var rowCountMax: Int { shard.budget.hasCallers ? 8 : 32 }
+    /// The work of such an entry.
+    static let stepCount = 2
     /// An entry ends behind this size, and a row has at most as much. With a stored customer that
     /// is within the log's bound.
     private static let byteCountMax = 256 << 10
@@ -32,7 +34,7 @@ struct RowStore: Sendable {
         -> [RowOutcome]
     {
         var opened: [Result<OpenRow, RowRefusal>] = []
-        for row in rows.prefix(Self.rowCountMax) { opened.append(try await open(row)) }
+        for row in rows.prefix(rowCountMax) { opened.append(try await open(row)) }
         let placed = await finder.place(opened)
         let store = self
         let outcomes = await shard.lanes.holding {

@@ -180,6 +180,11 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         return found
     }
 
+    /// Their keys, and those of removed ones.
+    func unwrittenKeys(_ kind: AggregateKind) -> [AggregateKey] {
+        [places.dirty, places.writing].joined().map(places.key).filter { $0.kind == kind }
+    }
+
     /// A checksum for each aggregate that was changed since the last call, in its newest state.
     ///
     /// - Parameter sheds: whether to keep only the rows of finished aggregates.

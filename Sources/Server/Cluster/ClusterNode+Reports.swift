@@ -61,6 +61,7 @@ extension ClusterNode {
                     clamping: probation.steadyTime(at: loop.now).wholeMilliseconds),
                 load: UInt8(clamping: gossip?.ownLoad ?? 0))
             report.activity?.pace = pace.reported
+            report.activity?.hasCallers = budget.onLoop { $0.hasOwnCallers }
         }
         return report
     }
@@ -89,6 +90,7 @@ extension ClusterNode {
             return .moved(to: nil)
         }
         peerReports.hear(report, from: member, at: loop.now)
+        if report.activity?.hasCallers == true { budget.onLoop { $0.notePeersCallers() } }
         return .answer(ownReport.bytes)
     }
 

@@ -69,6 +69,7 @@ public actor ClusterNode: LoopActor {
     var watch = PeerWatch()
     var probation = Probation()
     package nonisolated let reach: ReachKeeper
+    package nonisolated let budget: WorkBudget
     /// Counts requests during a release.
     package var canaryMeter = CanaryMeter()
     /// See `isCutOff`.
@@ -183,6 +184,7 @@ public actor ClusterNode: LoopActor {
         self.halt = halt
         currentMembers = members
         reach = ReachKeeper(loop: loop)
+        budget = WorkBudget(loop: loop)
         asks = AskTable(seed: seed)
         mesh = SparseMesh(directory: NodeDirectory(own: seat.member, startedAt: loop.wallTime))
         gossip = connections.map {
@@ -241,6 +243,7 @@ public actor ClusterNode: LoopActor {
         for member in departed {
             watch.forget(member)
             pace.meter.forget(member)
+            budget.onLoop { $0.forget(member) }
             (mesh.usedAt[member], mesh.unsent[member]) = (nil, nil)
         }
         mesh.directory.forget { [next = ownTopology.nextMember] in
@@ -360,6 +363,7 @@ public actor ClusterNode: LoopActor {
 
     private func gather(_ message: Message) {
         activeGroups.insert(message.group)
+        budget.observe(message, isOwn: true)
         outgoing[message.to, default: GroupBatch()].append(message)
         if outgoing[message.to]!.isFull { flush(message.to) }
         guard !isFlushAwaited else { return }
@@ -449,6 +453,7 @@ extension ClusterNode: PeerReceiver {
                     refusedMessageCount += 1
                     return
                 }
+                budget.observe(message, isOwn: false)
                 group.receive(message)
             }
         } catch {

@@ -44,6 +44,8 @@ package struct NodeReport: Hashable, Sendable {
         package let load: UInt8
         /// Sent from version 26 on.
         package var pace: Pace?
+        /// Whether requests have reached it lately. Sent behind the pace.
+        package var hasCallers = false
 
         package init(steadyMilliseconds: UInt32, load: UInt8) {
             self.steadyMilliseconds = steadyMilliseconds
@@ -73,6 +75,7 @@ package struct NodeReport: Hashable, Sendable {
         if let activity {
             writer.fields(Self.activityTag, UInt64(activity.steadyMilliseconds), activity.load)
             if let pace = activity.pace { writer.fields(pace.rawValue) }
+            if activity.pace != nil, activity.hasCallers { writer.fields(true) }
         }
         return writer.bytes
     }
@@ -102,5 +105,6 @@ package struct NodeReport: Hashable, Sendable {
         activity = Activity(
             steadyMilliseconds: try reader.readInteger(UInt32.self), load: try reader.field())
         if reader.remainingCount > 0 { activity?.pace = Pace(rawValue: try reader.readByte()) }
+        if reader.remainingCount > 0 { activity?.hasCallers = try reader.readByte() == 1 }
     }
 }

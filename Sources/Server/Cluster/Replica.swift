@@ -180,14 +180,14 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     ) async -> Output? {
         let (store, group, decoder) = (host.store, group, table.decoder)
         return await readAside {
-            let waiting = newerStates(of: kind)
+            let (waiting, removed) = (newerStates(of: kind), Set(table.aggregates.removedKeys))
             return {
                 let rows = try store.scan(group: group, kind: kind, after: last, limit: limit)
                 let end = rows.count == limit ? rows.last?.key.id : nil
                 let newer = waiting.filter { key, _ in
                     key.id > last ?? "" && key.id <= end ?? key.id
                 }
-                let stored = rows.filter { waiting[$0.key] == nil }
+                let stored = rows.filter { waiting[$0.key] == nil && !removed.contains($0.key) }
                 return transform(
                     stored.map(\.key) + newer.keys, try decoder(stored) + newer.values, end)
             }
@@ -229,6 +229,34 @@ public struct Replica<Machine: ShardMachine>: Sendable {
                 return transform(try decoder(stored) + waiting.values)
             }
         }
+    }
+
+    /// The keys whose ids have one of these beginnings, which are of one length. Sorted by id, with
+    /// hidden ones, and with some that were just removed. Loop only.
+    public func keys(_ kind: AggregateKind, beginning starts: [String]) async -> [AggregateKey] {
+        guard let length = starts.first?.utf8.count else { return [] }
+        let (store, group) = (host.store, group)
+        let keys: [AggregateKey]? = await readAside {
+            let waiting = table.aggregates.unwrittenKeys(kind)
+            return {
+                let wanted = Set(starts)
+                var found = Set(waiting.filter { wanted.contains(String($0.id.prefix(length))) })
+                for start in starts {
+                    // Most beginnings have few rows.
+                    var (last, limit) = (String?(start), 4)
+                    while let after = last {
+                        let rows = try store.scan(
+                            group: group, kind: kind, after: after, limit: limit)
+                        let own = rows.map(\.key).prefix { $0.id.hasPrefix(start) }
+                        found.formUnion(own)
+                        last = own.count == limit ? own.last?.id : nil
+                        limit = min(2 * limit, AggregateQuery.limitMax)
+                    }
+                }
+                return found.sorted { $0.name < $1.name }
+            }
+        }
+        return keys ?? []
     }
 
     /// The aggregates that these keys have, as the reading thread turns them into `Output`. Unlike

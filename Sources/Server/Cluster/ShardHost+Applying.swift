@@ -16,6 +16,9 @@ extension ShardHost {
     /// nothing is applied: the log is on disk, and the changes would be in memory.
     private static let unwrittenCountMax = 16_384
 
+    /// Background work yields to a store that lags by so many, before commands are slowed.
+    private static let laggingCount = 12_288
+
     private var mayApply: Bool {
         hasStoreRoom || table.unwrittenCount < Self.unwrittenCountMax
     }
@@ -60,6 +63,7 @@ extension ShardHost {
             raft.onApplied(through: appliedIndex, node.moment(), &directives)
             finishReads()
             noteChange()
+            if table.unwrittenCount > Self.laggingCount { node.budget.hold() }
             observer?.shardApplied(group)
         }
     }

@@ -44,6 +44,9 @@ extension ShardHost {
             case .success(let (next?, count)):
                 found(count)
                 (last, total) = (next, total + count)
+                // A row that is written costs as much as three that are read.
+                let rowCount = StateStore.pageRowCountMax + (reseals ? 3 * count : 0)
+                await node.budget.spend(WorkBudget.steps(forRows: rowCount), for: .resealing)
             case .success:
                 // It has the rows as they were.
                 if total > 0 { abandonDelivery(.keyRotated) }
@@ -71,4 +74,8 @@ extension ShardHost {
             return run!.isOutdated
         }
     }
+}
+
+extension WorkParty {
+    package static let resealing = WorkParty("resealing")
 }

@@ -189,8 +189,7 @@ package actor DeliveryService: DeliveryRole {
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .opaque,
                 .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .postings,
-                .split, .removed,
-                .replayed:
+                .split, .removed, .replayed, .mentions:
                 continue
             }
         }

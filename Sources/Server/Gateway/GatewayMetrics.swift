@@ -181,6 +181,8 @@ public final class GatewayMetrics: Sendable {
 /// The open work of the shards that a node leads.
 package struct GatewayBacklog: Sendable {
     package var paymentCount = 0
+    /// The pieces of background work that wait for the budget.
+    package var backgroundCount = 0
     package var reversalCount = 0
     package var deferredCount = 0
     package var webhookCount = 0

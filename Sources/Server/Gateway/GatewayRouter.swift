@@ -78,9 +78,11 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             onLateApproval: { Self.deliver($0, to: shards) })
         let directory = LinkDirectory(parts, ownRegion: region, home: home)
         self.links = directory
-        let gate = AdmissionGate(loop: loop, metrics: metrics.registry) {
-            ShardAdmission.isBehind(shards.shard(of: $0.stem.slot).replica, forFlood: $1)
-        }
+        let gate = AdmissionGate(
+            loop: loop, metrics: metrics.registry, onQueue: { node.budget.hold() },
+            isBehind: {
+                ShardAdmission.isBehind(shards.shard(of: $0.stem.slot).replica, forFlood: $1)
+            })
         admission = gate
         atlas = options.atlas
         isOn = options.isOn
@@ -197,6 +199,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
 
     package func backlog() async -> GatewayBacklog {
         var backlog = GatewayBacklog()
+        backlog.backgroundCount = await node.budget.waitingCount
         for shard in shards {
             await shard.serving.server?.addBacklog(to: &backlog)
         }
@@ -241,6 +244,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     public func perform(_ request: MerchantRequest) async -> CommandReply {
         let shard = shards.shard(of: request.merchant.stem.slot)
         let begun = node.onLoop { $0.canaryMeter.isCounting } ? loop.now : nil
+        node.budget.noteCaller()
         let reply: CommandReply
         switch await shard.forward(request) {
         case .reply(let given): reply = given
@@ -271,8 +275,14 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply {
         let shard = shards.shard(of: asker.merchant.stem.slot)
-        let reply = await within(deadline, else: .failure(.unavailable)) {
-            await shard.answer(query, by: asker, deadline: deadline)
+        if asker.keyDigest != nil { node.budget.noteCaller() }
+        let reply: QueryReply
+        if let given = await shard.forward(query, by: asker, deadline: deadline) {
+            reply = given
+        } else {
+            reply = await within(deadline, else: .failure(.unavailable)) {
+                await shard.answer(query, by: asker, deadline: deadline)
+            }
         }
         note(RequestResult(reply), at: shard, isLive: asker.isLive)
         return reply

@@ -31,11 +31,12 @@ package struct FilingAsk: Hashable, Sendable {
     private static let turnCount = 8
     private static let turnLineCount = 256
 
-    fileprivate func read(_ replica: Replica<GatewayMachine>) async -> FilingPortion? {
+    fileprivate func read(in shard: ShardGateway, deadline: MonotonicInstant) async
+        -> FilingPortion?
+    {
         var (portion, rest) = (FilingPortion(), stretch)
-        let loop = replica.host.loop
+        let (replica, waitEnd) = (shard.replica, shard.halfway(to: deadline))
         for _ in 0..<Self.turnCount where !rest.isEmpty {
-            let begun = loop.now
             let part = await replica.read(
                 SearchList(.transaction, of: owner), rest, limit: Self.turnLineCount,
                 isUpwards: true
@@ -49,7 +50,7 @@ package struct FilingAsk: Hashable, Sendable {
             guard let (lines, end) = part else { return nil }
             portion.lines += lines
             rest = end..<rest.upperBound
-            if !rest.isEmpty { await loop.sleep(for: (loop.now - begun) / 2) }
+            await shard.spend(WorkBudget.steps(forRows: lines.count), for: owner, until: waitEnd)
         }
         portion.next = rest.isEmpty ? nil : Self.cursor(rest.lowerBound)
         // All merchants begin test mode with the same account.
@@ -102,7 +103,7 @@ package actor FilingService: AnsweringService {
     package func answer(_ ask: FilingAsk, deadline: MonotonicInstant) async -> FilingPortion? {
         let slot = ask.owner.merchant.stem.slot
         guard await shard.confirmLeadership(), shard.holds(slot), await !shard.isClosed,
-            let portion = await ask.read(shard.replica)
+            let portion = await ask.read(in: shard, deadline: deadline)
         else { return nil }
         return await shard.replica.servedSlots()?.contains(slot) == true ? portion : nil
     }

@@ -51,6 +51,7 @@ struct ClockRunner {
         for customer in clock.customers { nexts.append((customer, await next(of: customer))) }
         while let (place, next) = Self.earliest(of: nexts.map(\.next)), next.time <= target {
             guard !next.isAwaited, !shard.hasEnded else { return false }
+            await shard.spend(1, for: clock.owner)
             let customer = nexts[place].customer
             if next.time > now {
                 now = next.time
@@ -108,6 +109,7 @@ struct ClockRunner {
     private func delete(_ clock: TestClock) async -> Bool {
         let context = CommandContext(shard, of: clock.owner)
         for id in clock.customers where await shard.replica.customer(id)?.details != nil {
+            await shard.spend(1, for: clock.owner)
             // A customer under a legal hold stays.
             if case .failure = await context.commit(DeleteCustomer(id: id)) { return false }
         }

@@ -274,8 +274,8 @@ package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
             guard case .done(let next) = result else { continue }
             rest += next.filter { !rest.contains($0) }
             count += 1
-            // Catching up on further periods leaves callers the same room as the scheduler does.
-            if count > 3 { await shard.yieldToCallers() }
+            // The scheduler has spent the steps of one period, and this catches up on more.
+            if count > 3 { await shard.spend(1, for: record.owner) }
         }
     }
 
@@ -339,7 +339,7 @@ package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
                 if await KeyRetry(shard: shard).check(id), keyVersions[id] != nil {
                     keyVersions[id] = version
                 }
-                await shard.yieldToCallers()
+                await shard.budget.spend(1, for: WorkParty("checks of keys"))
             }
         }
     }
@@ -375,7 +375,7 @@ package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
         let input = BillingInput.searched(id, version: invoice.version, found: found, to: place)
         let desk = BillingDesk(shard, of: invoice.owner)
         guard await desk.commit(input, of: invoice.customer) != nil else { return false }
-        await shard.yieldToCallers()
+        await shard.spend(1, for: invoice.owner)
         return true
     }
 

@@ -13,9 +13,11 @@ struct NoticePlanner {
 
     func run() async {
         var portions = shard.replica.portions(AggregateKind(.subscription)) { rows in
-            rows.compactMap { $0.record.flatMap(Subscription.init(record:)) }.filter(\.lacksNotice)
+            let all = rows.compactMap { $0.record.flatMap(Subscription.init(record:)) }
+            return (all.count, all.filter(\.lacksNotice))
         }
-        while !shard.hasEnded, let found = await portions.next() {
+        while !shard.hasEnded, let (count, found) = await portions.next() {
+            await shard.budget.spend(WorkBudget.steps(forRows: count), for: WorkParty("timers"))
             for one in found where !shard.hasEnded {
                 guard
                     let mark = shard.work.beginUnlessHeld(
@@ -28,7 +30,7 @@ struct NoticePlanner {
                 }
                 _ = await BillingDesk(shard, of: one.owner).commit(.plan(one.id), of: one.customer)
                 mark.end()
-                await shard.yieldToCallers()
+                await shard.spend(1, for: one.owner)
             }
         }
     }

@@ -71,7 +71,6 @@ actor MailCourier: LoopActor {
 
     /// Reads the index of queued mails, in which those of a slot follow each other.
     private func sweep() async {
-        let begun = loop.now
         queue.beginSweep()
         var last: String?
         repeat {
@@ -81,9 +80,9 @@ actor MailCourier: LoopActor {
             // The rest of a full merchant's slot waits for the sweep that refills that merchant.
             last = hasRoom ? page.next : page.next.map { $0.prefix(3) + Self.lastInSlot }
             advance()
+            let stepCount = 1 + WorkBudget.steps(forRows: page.aggregates.count)
+            await shard.budget.spend(stepCount, for: WorkParty("mail"))
         } while last != nil && !shard.hasEnded
-        // Sweeps take at most a fifth of the time.
-        await loop.sleep(for: min((loop.now - begun) * 4, .seconds(10)))
         isSweeping = false
         advance()
     }
@@ -99,7 +98,7 @@ actor MailCourier: LoopActor {
         } else {
             postpone(item, for: Self.mailPauses.lowerBound)
         }
-        await shard.yieldToCallers()
+        await shard.spend(1, for: item.owner)
         inFlightCount -= 1
         advance()
     }

@@ -24,7 +24,7 @@ struct MailRemoval {
             guard let last = mails.last, await shard.inMailLane(of: owner, { await remove(mails) })
             else { return }
             position = ListPosition(created: last.created.milliseconds, id: last.id.stem.text)
-            await shard.yieldToCallers()
+            await shard.spend(1 + mails.count / 16, for: owner)
         }
     }
 

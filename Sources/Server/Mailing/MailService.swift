@@ -30,15 +30,10 @@ package actor MailService: MailRole, CommandService, CustomerDependent {
     private var positions: [MerchantMode: UInt64] = [:]
     private var unread: Set<MerchantMode> = []
     private var isReading = false
-    /// The invoices that were finalized since the last pause began.
-    private var finalizedCount = 0
     private var sweptOn: CivilDay?
 
     /// Events gather for this time, and then share an entry.
     private static let pause = Duration.milliseconds(250)
-    /// More invoices than this in one round are a run of renewals. Its charges go first: each
-    /// merchant gets only one batch of mails a second until it is over.
-    private static let rushCount = 20
 
     package init(_ shard: ShardGateway, parts: MailParts) {
         (self.shard, self.parts, loop) = (shard, parts, shard.loop)
@@ -93,7 +88,6 @@ package actor MailService: MailRole, CommandService, CustomerDependent {
                     noteEvents(of: MerchantMode(merchant: account.id, isLive: isLive))
                 }
             case .recordChanged(let record, let type?), .recordTold(let record, let type):
-                if type == .invoiceFinalized { finalizedCount += 1 }
                 if MailCause(type) != nil { noteEvents(of: record.owner) }
             default: continue
             }
@@ -117,11 +111,7 @@ package actor MailService: MailRole, CommandService, CustomerDependent {
         defer { isReading = false }
         var isBehind = false
         while !unread.isEmpty, !shard.hasEnded {
-            let isRush = finalizedCount > Self.rushCount
-            if isRush || !isBehind {
-                finalizedCount = 0
-                await loop.sleep(for: isRush ? .seconds(1) : Self.pause)
-            }
+            if !isBehind { await loop.sleep(for: Self.pause) }
             isBehind = false
             for owner in unread.sorted(by: MerchantMode.precedes) where !shard.hasEnded {
                 guard let mark = shard.work.beginUnlessHeld(.job("mail of", owner.merchant)) else {
@@ -136,7 +126,7 @@ package actor MailService: MailRole, CommandService, CustomerDependent {
                 let end = await shard.replica.feed(owner).next
                 if next < end { unread.insert(owner) }
                 if next + UInt64(FeedPage.lineCountMax) < end { isBehind = true }
-                await shard.yieldToCallers()
+                await shard.budget.spend(1, for: WorkParty("mail"))
             }
         }
     }

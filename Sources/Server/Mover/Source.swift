@@ -76,7 +76,7 @@ actor Source: LoopActor {
     ) async throws(SourceFault) -> Tally {
         let batch = Batch(loop, items, work)
         waitingLead = 0
-        let result = await batch.run(workerCount: window, in: shard)
+        let result = await batch.run(workerCount: window, for: owner, in: shard)
         window = waitingLead > 0 ? max(1, window * 2 / 3) : min(Self.windowMax, window + 2)
         return try result.get()
     }
@@ -217,19 +217,21 @@ private actor Batch<Item: Sendable>: LoopActor {
         (self.loop, self.items, self.work) = (loop, items[...], work)
     }
 
-    func run(workerCount: Int, in shard: ShardGateway) async -> Result<Tally, SourceFault> {
+    func run(workerCount: Int, for owner: MerchantMode, in shard: ShardGateway) async
+        -> Result<Tally, SourceFault>
+    {
         takerCount = min(workerCount, items.count)
         if takerCount > 0 {
             let job = shard.work.presentWork
             await loop.suspend { resumption in
                 waiting = resumption
-                for _ in 0..<takerCount { loop.spawn { await self.take(shard, for: job) } }
+                for _ in 0..<takerCount { loop.spawn { await self.take(shard, owner, job) } }
             }
         }
         return fault.map { .failure($0) } ?? .success(tally)
     }
 
-    private func take(_ shard: ShardGateway, for job: Work?) async {
+    private func take(_ shard: ShardGateway, _ owner: MerchantMode, _ job: Work?) async {
         let mark = job.map(shard.work.begin)
         defer { mark?.end() }
         while fault == nil, let item = items.popFirst() {
@@ -239,7 +241,7 @@ private actor Batch<Item: Sendable>: LoopActor {
             } catch {
                 if fault == nil || error != .silent { fault = error }
             }
-            await shard.yieldToCallers()
+            await shard.spend(1, for: owner)
         }
         takerCount -= 1
         if takerCount == 0 { waiting.take()?.resume() }

@@ -227,8 +227,11 @@ public actor Node: LoopActor {
         await startGate.start { [hosts] in hosts.replicas.first { $0.host.servingTerm != nil } }
         let syncs = metrics.histogram(
             "sunny_journal_sync_seconds", "The time from a write to the end of its sync.")
-        journal.onLoop {
-            $0.syncObserver = { syncs.observe(microseconds: $0.wholeNanoseconds / 1000) }
+        journal.onLoop { [budget = cluster.budget] in
+            $0.syncObserver = {
+                syncs.observe(microseconds: $0.wholeNanoseconds / 1000)
+                budget.noteSync(taking: $0)
+            }
         }
         // Ahead of everything that the groups write.
         for position in restored {

@@ -129,7 +129,7 @@ package actor NodeMetrics: NodePart {
             [
                 "payments": backlog.paymentCount, "proposals": sum(\.proposalCount),
                 "unapplied": sum { Int($0.commitIndex) - Int($0.appliedIndex) },
-                "unwritten": sum(\.unwrittenCount),
+                "unwritten": sum(\.unwrittenCount), "background": backlog.backgroundCount,
             ])
         found.report(
             "sunny_reversals_open", "Waiting reversals, at the leader.",

@@ -77,6 +77,7 @@ struct ServiceList: ServiceSource {
             ArchiveGuard(shard),
             ReportService(shard),
             RetentionService(shard),
+            MentionService(shard),
             ErasureService(shard),
             PrivacyService(shard),
             NoticeService(shard),

@@ -144,15 +144,9 @@ actor DeadlineWatch: LoopActor {
         }
         let dayCount = isDispute ? Wait.disputeDayCount : Wait.silentDayCount
         let (first, last) = (stored, now.milliseconds - dayCount * CivilDay.milliseconds)
-        var portions = replica.portions(kind) { aggregates in
-            aggregates.compactMap { aggregate -> PaymentIndexEntry? in
-                guard case .place(let place) = aggregate else { return nil }
-                let created = place.created.milliseconds
-                return first <= created && created <= last ? place : nil
-            }
-        }
+        var pages = await PlacePages(kind, isLive: isLive, from: first, through: last, in: shard)
         var (seenEnd, oldestOpen) = (first, Int64.max)
-        while !shard.hasEnded, let places = await portions.next() {
+        while !shard.hasEnded, let places = await pages.next() {
             await report(
                 places.map(\.payment), isUnsettled: false, isLive: isLive, at: now, treasury)
             for place in places {
@@ -175,7 +169,7 @@ actor DeadlineWatch: LoopActor {
 
     /// Resolves the breaks whose waits have ended in another entry, as under an older release.
     private func resolveEnded(_ treasury: Treasury) async {
-        for found in await replica.openBreaks() where PaymentWait.owns(found) {
+        for found in await shard.openBreaks() where PaymentWait.owns(found) {
             guard let id = PaymentID(found.subject), let payment = await replica.payment(id),
                 !payment.waits.contains(where: { $0.breakID == found.id })
             else { continue }
@@ -302,7 +296,7 @@ actor DeadlineWatch: LoopActor {
         }
         var (last, late) = (String?.none, Set<String>())
         var counts: [String: Int] = [:]
-        for found in await replica.openBreaks() where found.id.hasPrefix("txn_") {
+        for found in await shard.openBreaks() where found.id.hasPrefix("txn_") {
             counts[found.source, default: 0] += 1
         }
         repeat {

@@ -36,7 +36,6 @@ actor FolderReader: LoopActor {
     private let isConfirmed: Bool
     /// The last look at the folder, and its time.
     private var listing: (files: FolderListing, at: MonotonicInstant)?
-    private var pace: ClearingPace
     private var isStopped = false
 
     /// Time for an election and a commit. The other shards wait meanwhile.
@@ -58,7 +57,6 @@ actor FolderReader: LoopActor {
         loop = reach.loop
         self.served = served
         self.onNotice = onNotice
-        pace = ClearingPace(at: reach.loop.now)
     }
 
     func start() {
@@ -210,7 +208,7 @@ actor FolderReader: LoopActor {
             for (line, place) in zip(lines, found) {
                 gathered[place]?.append(ClearingBatch.Entry(place: count, line: line))
                 count += 1
-                guard let entries = gathered[place], entries.count >= pace.batchSize
+                guard let entries = gathered[place], entries.count >= view.batchSize
                 else { continue }
                 gathered[place] = await give(entries, of: file, upTo: count, to: place) ? [] : nil
             }
@@ -236,10 +234,7 @@ actor FolderReader: LoopActor {
                 of: place)
             guard cursors[place]?.obstacle == nil else { return false }
             // The shard is busy, or waits for the answer to a request.
-            let isHeldUp = cursors[place] == cursor
-            let pause =
-                isHeldUp ? .milliseconds(20) : pace.pause(after: entries.count, at: loop.now)
-            if pause > .zero { await loop.sleep(for: pause) }
+            if cursors[place] == cursor { await loop.sleep(for: .milliseconds(20)) }
         }
         return false
     }

@@ -186,7 +186,7 @@ struct PayoutCourier {
 
     /// Resolves the breaks of orders that no longer need an operator.
     func resolveBreaks() async {
-        for found in await replica.openBreaks() {
+        for found in await shard.openBreaks() {
             guard let (id, number) = PayoutDelivery.parts(ofName: found.id) else { continue }
             await inLane {
                 guard var found = await replica.clearingBreak(found.id), found.resolution == nil,

@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Environment
 import Gateway
@@ -19,6 +20,15 @@ struct ShardView: Sendable {
 
     /// The numbers of the shards that serve slots, ascending.
     var places: [Int] { map.groups.map { Int($0.rawValue) }.sorted() }
+
+    /// The lines of one entry. Callers within a region would notice a full batch, and commits
+    /// between regions need one.
+    var batchSize: Int {
+        guard let node = shards.first?.node, node.budget.hasCallers,
+            node.members.all.allSatisfy({ $0.region == node.members.all[0].region })
+        else { return ClearingBatch.entryCountMax }
+        return ClearingAsk.stepLineCount
+    }
 
     func has(_ place: Int) -> Bool {
         shards.indices.contains(place) && map.range(of: shards[place].group) != nil

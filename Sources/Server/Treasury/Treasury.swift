@@ -127,6 +127,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
 
     /// Nil when a change was not committed.
     package func answer(_ ask: ClearingAsk, deadline: MonotonicInstant) async -> ClearingAnswer? {
+        await shard.budget.spend(
+            ask.stepCount, for: WorkParty("settlement"), until: shard.halfway(to: deadline))
         guard await shard.confirmLeadership(), await !shard.place.isMoving else { return nil }
         // The asker has seen the version.
         shard.host.noteInUse(.settlement)
@@ -326,7 +328,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await deadlines.look(self)
         let accounts = hasBooks ? await Bookkeeper(treasury: self).accounts() : []
         let cursors = await standing().cursors + accounts.map(\.cursor)
-        let breaks = await replica.openBreaks()
+        let breaks = await shard.openBreaks()
         for order in breaks.compactMap({ HeldOrder(breakID: $0.id) }) {
             await inLane { await HeldOrderDesk(treasury: $0).review(order) }
         }
@@ -369,6 +371,22 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 return await treasury.shard.proposeCertainly([.balanceAvailable(balance)])
             }
             guard isTold else { return }
+        }
+    }
+}
+
+extension ClearingAsk {
+    /// At the budget's floor, a shard still settles 800 payments a second.
+    static let stepLineCount = 16
+
+    /// Its cost in the budget of background work.
+    fileprivate var stepCount: Int {
+        switch self {
+        case .within(_, let ask): ask.stepCount
+        case .batch(let batch): batch.entries.count / Self.stepLineCount
+        case .inbox(_, .portion(let portion)): portion.entries.count / Self.stepLineCount
+        case .books(.portion(let portion, _)): portion.entries.count / Self.stepLineCount
+        default: 0
         }
     }
 }

@@ -66,7 +66,7 @@ struct WindowKeeper {
             .filter { !$0.isBank && [.numberedFiles, .foreignFiles].contains($0.kind) }
         guard hosts.isEmpty else { return .doubts(hosts) }
         let (replica, from) = (treasury.replica, shard.window.all.map(\.from).min())
-        let all = await replica.openBreaks() + replica.allBreaks(areOpen: false, since: from)
+        let all = await shard.openBreaks() + replica.allBreaks(areOpen: false, since: from)
         let fitting = all.filter { found in
             if case .book? = found.booking?.action { return false }
             guard case .host(let line)? = found.line, PaymentID(found.subject) == nil,
@@ -115,7 +115,7 @@ struct WindowKeeper {
 
     /// The break of money that was overdue at the opening and still is, or was settled elsewhere.
     private func externalPayment(before doubt: Doubt) async -> ClearingBreak? {
-        let open = await treasury.replica.openBreaks()
+        let open = await treasury.shard.openBreaks()
         for found in open where found.source == doubt.source && found.since < doubt.end {
             if found.kind == .missingWithThem, found.id.hasPrefix("txn_") { return found }
         }
@@ -129,7 +129,7 @@ struct WindowKeeper {
         let cursor = await treasury.replica.cursor(of: doubt.source)
         if let obstacle = cursor.obstacle { return "file \(cursor.next.file): \(obstacle.text)" }
         // A foreign file that is missing or refused does not hold up the next.
-        for found in await treasury.replica.openBreaks()
+        for found in await treasury.shard.openBreaks()
         where found.kind == .file && found.source == doubt.source {
             return "\(found.subject): \(found.detail)"
         }

@@ -186,7 +186,8 @@ enum KindSamples {
         case .auditPlace: return try read { $0.fields(Samples.merchant, 1 as UInt64, UInt64?.none) }
         case .changes, .changePage: return try read { $0.fields(now, 1 as UInt64, now, [UInt8]()) }
         case .postings: return .postings(PostingHead(since: CivilDay(now)))
-        case .profile, .knownProfile, .cardHistory, .models, .pack, .postingPage, .retention:
+        case .profile, .knownProfile, .cardHistory, .models, .pack, .postingPage, .retention,
+            .mention:
             return try read {
                 $0.fields(key.kind.rawValue, key.id, "", 0 as Int64)
                 $0.fields([UInt8](1...8))

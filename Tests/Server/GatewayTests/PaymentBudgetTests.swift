@@ -10,7 +10,8 @@ import Testing
         .appending(path: "Golden/payment_budget.txt")
 
     private static let header = """
-        # The work of one payment, summed over three nodes. `make budget` writes it.
+        # The work of one payment, retrieve or renewal, summed over three nodes. `make budget`
+        # writes it.
         #
         # At 2,000 payments a second: allocations (also the acquirer's and the simulator's), rows
         # written, bytes of the journal's records, and bytes between nodes.

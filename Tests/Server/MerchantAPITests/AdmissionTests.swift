@@ -84,22 +84,6 @@ struct AdmissionTests {
         #expect(caller.waits.count + caller.shedCount + node.admission.waitingCount == 8000)
     }
 
-    @Test("due work slows down beside requests, yields to those that wait, and never stops")
-    func dueWork() {
-        var node = BusyNode(Caller(0, rate: 0))
-        func pause(isHeld: Bool = false) -> Duration {
-            node.admission.pauseAfterDueItem(isHeld: isHeld, at: node.now)
-        }
-        #expect(pause() == .zero && pause(isHeld: true) == .milliseconds(30))
-        node.send(1)
-        // 100,000 items in 256 seconds.
-        #expect(pause() == .microseconds(2560))
-        node.send(2 * Admission.countPerTurn)
-        #expect(pause() == .milliseconds(30))
-        node.run(turns: 11, of: 1000)
-        #expect(pause() == .zero)
-    }
-
     @Test(
         "test mode goes first, then lists, then payments, then completions",
         arguments: [(200, 0), (310, 1), (460, 2), (850, 3), (1500, 4)])

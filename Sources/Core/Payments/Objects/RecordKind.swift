@@ -105,6 +105,8 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     case postingPage
     /// Periods, legal holds, and the sums of removed payments.
     case retention = 240
+    /// That an object names a customer, a card or another object.
+    case mention
 
     /// Numbers that are taken for further rows of risk models: released nodes store them unread.
     public static let reservedForModels: ClosedRange<UInt8> = 57...59

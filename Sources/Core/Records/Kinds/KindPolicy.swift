@@ -38,7 +38,7 @@ package struct KindPolicy: Sendable {
         case expires(after: Int64)
         /// Each replica removes the row once an entry has emptied it.
         case untilEmptied
-        /// Removed with its payment or payout.
+        /// Removed with its payment, payout or other object.
         case withParent
         /// Replaced by its month's sums when the period of `payments` has passed since that month.
         case withMonth

@@ -291,6 +291,8 @@ extension RowKind {
         case .attempt, .refundPlace, .customerPayment, .disputePlace, .warningPlace, .reviewPlace,
             .transaction, .share, .submission:
             .init(.followsMerchant, .replayed, .withParent, .noPerson, .absent)
+        case .mention:
+            .init(.followsMerchant, .rebuilt(from: "its object"), .withParent, .noPerson, .absent)
         case .due, .setupDue, .fileDue, .sessionDue:
             .init(.followsMerchant, .rebuilt(from: "its object"), .untilEmptied, .noPerson, .absent)
         case .piece:

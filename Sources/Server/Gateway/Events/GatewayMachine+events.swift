@@ -24,6 +24,9 @@ struct EntryContext {
     let paymentBytes: ArraySlice<UInt8>?
     /// The shard's stamp, for an entry of an earlier time.
     var replayedAt: Timestamp?
+    /// The step that the entry takes, and whether the shard has the index then.
+    private(set) var mentionState: MentionState?
+    var keepsMentions = false
 
     init(_ entry: ShardEntry, _ group: GroupID) {
         (self.group, stamp, paymentBytes) = (group, entry.stamp, entry.paymentBytes)
@@ -36,6 +39,7 @@ struct EntryContext {
             case .answersByVersion: answersByVersion = true
             case .dueOwnersNamed: namesDueOwners = true
             case .clockCorrected: isCorrected = true
+            case .mentions(let state): mentionState = state
             case .keyClaimed(let key, _), .keyCompleted(let key, _, _):
                 if requestID == nil { requestID = key.requestID }
             default: continue
@@ -168,6 +172,10 @@ extension GatewayMachine {
             table.set(key, .record(record))
         }
         schedule(record, after: before, context, &table)
+        if context.keepsMentions {
+            Mentions.update(
+                key, from: Mentions.names(in: before), to: Mentions.names(in: record), &table)
+        }
         if case .money(let money) = record { follow(money, before, context, &table) }
         // An automatic payout has its transactions from its creation on: one fact tells of both.
         if type == .payoutReconciled { tell(.payoutCreated, of: record, before, context, &table) }

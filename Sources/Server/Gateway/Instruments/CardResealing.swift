@@ -19,8 +19,8 @@ extension GatewayMachine {
 }
 
 extension GatewayRouter {
-    /// The cards of one entry: a few milliseconds of the loop.
-    private static let resealedCountMax = 128
+    /// The cards of one entry: about a millisecond of the loop.
+    private static let resealedCountMax = 32
 
     /// Whether a replica of this node has the sealed number of a card in live mode.
     package func holdsLiveCardNumber() async -> Bool {
@@ -49,14 +49,16 @@ extension GatewayRouter {
         if reseals, leader == nil { return }
         // The cards of a child that is not open yet need their key too.
         var portions = shard.replica.keyedPortions(.method, withHidden: !reseals) { _, aggregates in
-            aggregates.compactMap { aggregate -> SealedCard? in
+            let outdated = aggregates.compactMap { aggregate -> SealedCard? in
                 guard case .method(let method) = aggregate, !method.sealedCard.isEmpty else {
                     return nil
                 }
                 return cards.isCurrent(SealedCard(method)) ? nil : SealedCard(method)
             }
+            return (aggregates.count, outdated)
         }
-        while let outdated = await portions.next() {
+        while let (rowCount, outdated) = await portions.next() {
+            await node.budget.spend(WorkBudget.steps(forRows: rowCount), for: .resealing)
             guard let leader else {
                 found(outdated.count)
                 continue
@@ -67,6 +69,7 @@ extension GatewayRouter {
                 if batch.isEmpty { continue }
                 guard await leader.propose([.cardsResealed(batch)]) else { return }
                 found(batch.count)
+                await node.budget.spend(batch.count / 8, for: .resealing)
             }
         }
     }

@@ -73,15 +73,13 @@ package struct PostingKeeper: Sendable {
     private func sum(_ month: CivilDay) async -> Bool {
         var (sums, next) = (PostingSums(), PostingPlace?(PostingPlace(.lines, month)))
         while let place = next {
-            let begun = shard.loop.now
             guard !shard.hasEnded,
                 let found = await pages(
                     from: place, before: month.firstOfNextMonth, count: Self.pageCount)
             else { return false }
             do { for page in found { try sums.add(page) } } catch { return false }
             next = found.last?.place.next
-            // Leaves two thirds of the time to payments.
-            await shard.loop.sleep(for: min((shard.loop.now - begun) * 2, .seconds(1)))
+            await shard.budget.spend(found.count / 4, for: WorkParty("postings", isLive: isLive))
         }
         for part in sums.pages(ofMonth: month).chunks(of: Self.pageCount) {
             guard await commit(.sums(part)) else { return false }

@@ -63,6 +63,7 @@ extension AggregateKind {
     package static let models = Self(row: .models)
     package static let pack = Self(row: .pack)
     static let retention = Self(row: .retention)
+    package static let mention = Self(row: .mention)
 
     // The records whose rows a feature searches by itself.
     package static let customer = Self(RecordKind.customer)

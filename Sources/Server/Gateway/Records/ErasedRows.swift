@@ -49,6 +49,10 @@ extension GatewayMachine {
             schedule(record, after: table[key]?.record, context, &table)
         }
         if case .method(let old)? = table[key] { index(old.erased, after: old, context, &table) }
+        if context.keepsMentions, let old = table[key] {
+            Mentions.update(
+                key, from: Mentions.names(in: old), to: Mentions.names(in: erased), &table)
+        }
         if expiringKinds.contains(key.kind) {
             table.amend(key, erased)
         } else {
@@ -59,11 +63,17 @@ extension GatewayMachine {
 
 extension Payment {
     package var person: DataSubject {
-        var cards = attempts.map(\.method.id) + [method?.id, facts.method?.id].compactMap { $0 }
-        if case .requiresPaymentMethod(.authentication(let failed)?) = status {
-            cards.append(failed.id)
-        }
-        if let deferral { cards.append(deferral.method.id) }
-        return DataSubject(customer: terms.details.customer, objects: [id.stem] + cards.map(\.stem))
+        var objects = [id.stem]
+        forEachCard { objects.append($0.stem) }
+        return DataSubject(customer: terms.details.customer, objects: objects)
+    }
+
+    /// Visits some more than once.
+    func forEachCard(_ visit: (PaymentMethodID) -> Void) {
+        for place in attempts.indices { visit(attempts[place].method.id) }
+        if let id = method?.id { visit(id) }
+        if let id = facts.method?.id { visit(id) }
+        if case .requiresPaymentMethod(.authentication(let failed)?) = status { visit(failed.id) }
+        if let id = deferral?.method.id { visit(id) }
     }
 }

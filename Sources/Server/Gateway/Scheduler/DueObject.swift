@@ -49,6 +49,11 @@ public struct DueObject: Hashable, Sendable {
         }
     }
 
+    /// A row without an owner is in its merchant's slot, which few merchants share.
+    var party: WorkParty {
+        owner.map(WorkParty.init) ?? WorkParty("\(stem.slot.rawValue)", isLive: !hasTestClock)
+    }
+
     var rowKind: AggregateKind {
         switch kind {
         case nil: .due

@@ -9,7 +9,7 @@ import StateStore
 /// Hands due records and payments to their services, and wakes the services' chores.
 ///
 ///     a tick ─┬─ the shard rests ─▶ nothing is read
-///             └─ chores, and a pass: DueQueue ─▶ perform(due:) ─▶ pause for callers ─▶ again
+///             └─ chores, and a pass: DueQueue ─▶ the budget's turn ─▶ perform(due:)
 package actor Scheduler: ShardService {
     package nonisolated let loop: any NodeLoop
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -40,8 +40,6 @@ package actor Scheduler: ShardService {
     private static let firstDelay = Duration.seconds(1)
     /// The longest wait for a pass or for the chores: less than an interval.
     private static let patience = Duration.seconds(24)
-    /// The items that start together share a sync, and delay callers by about a millisecond.
-    private static let batchCount = 8
 
     package init(_ shard: ShardGateway) {
         self.shard = shard
@@ -185,7 +183,7 @@ package actor Scheduler: ShardService {
             if let pass = wantedPass.take() {
                 queue.beginPass(at: pass.at, retriesAll: pass.retriesAll)
             }
-            var (count, isPageFull) = (0, false)
+            var rowCount = 0
             let read = queue.nextRead
             if let read {
                 let page = await shard.replica.dueItems(
@@ -193,24 +191,20 @@ package actor Scheduler: ShardService {
                     through: shard.clock.now(isLive: !read.list.hasTestClock),
                     limit: queue.pageCount)
                 queue.take(page, of: read, at: loop.now)
-                isPageFull = page.count == queue.pageCount
+                if page.count == queue.pageCount { rowCount = page.count }
             }
-            while count < Self.batchCount, let item = queue.next() {
-                // Billing's steps write many rows. At half the pace 100,000 take nine minutes.
-                count += item.object.kind == .invoice || item.object.kind == .subscription ? 2 : 1
-                loop.spawn { await perform(item) }
-            }
-            if count > 0 || isPageFull {
-                await shard.admission.yieldToCallers(after: isPageFull ? Self.batchCount : count)
-            } else if read == nil {
-                return
-            }
+            while let item = queue.next() { loop.spawn { await perform(item) } }
+            guard read != nil else { return }
+            await shard.budget.spend(WorkBudget.steps(forRows: rowCount), for: WorkParty("timers"))
         }
     }
 
     private func perform(_ item: DueQueue.Item) async {
         let object = item.object
-        if !shard.hasEnded, await !isPaused(object),
+        // Billing's steps write many rows.
+        let isBilling = object.kind == .invoice || object.kind == .subscription
+        await shard.budget.spend(isBilling ? 2 : 1, for: object.party)
+        if !shard.hasEnded, host.clusterTime.isKnown, await !isPaused(object),
             let mark = shard.work.beginUnlessHeld(.timer(object.kind, object.stem, object.owner))
         {
             await shard.services.perform(due: object)
@@ -248,11 +242,6 @@ package actor Scheduler: ShardService {
         }
         return DueQueue.Item(present, at: time)
     }
-}
-
-extension ShardGateway {
-    /// Pauses a service's own timed work as long as the scheduler does after one item.
-    package func yieldToCallers() async { await admission.yieldToCallers(after: 1) }
 }
 
 extension Replica where Machine == GatewayMachine {

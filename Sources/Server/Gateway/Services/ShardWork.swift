@@ -1,7 +1,23 @@
+package import Cluster
 import Environment
-import Primitives
+package import Payments
+package import Primitives
 
 extension ShardGateway {
+    package nonisolated var budget: WorkBudget { place.node.budget }
+
+    /// Waits for a merchant's turn in the budget of background work.
+    package nonisolated func spend(
+        _ stepCount: Int, for owner: MerchantMode, until end: MonotonicInstant? = nil
+    ) async {
+        await budget.spend(stepCount, for: WorkParty(owner), until: end)
+    }
+
+    /// The time until which an ask may wait for the budget: its work needs the other half.
+    package nonisolated func halfway(to deadline: MonotonicInstant) -> MonotonicInstant {
+        loop.now + (deadline - loop.now) / 2
+    }
+
     /// Runs background work under its name. Work that is set aside waits for its release, and is
     /// left to the next leader if the term ends before.
     package nonisolated func run(_ piece: Work, _ body: () async -> Void) async {
@@ -24,6 +40,10 @@ extension ShardGateway {
         }
         return true
     }
+}
+
+extension WorkParty {
+    package init(_ owner: MerchantMode) { self.init(owner.text, isLive: owner.isLive) }
 }
 
 extension Work {

@@ -16,7 +16,7 @@ extension GatewayMachine {
         filteredKinds: [.idempotency, .knownProfile]
     ) { kind, owner in
         switch kind {
-        case .idempotency, AggregateKind(RecordKind.alias): false
+        case .idempotency, .mention, AggregateKind(RecordKind.alias): false
         // Only a customer's methods are listed.
         case .method: !owner.hasSuffix(":live") && !owner.hasSuffix(":test")
         default: true

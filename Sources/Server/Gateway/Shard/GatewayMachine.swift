@@ -92,7 +92,8 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += PostingLog.heads(in: group)
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
                 .countsInTotals,
-                .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed, .answersByVersion:
+                .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed, .answersByVersion,
+                .mentions:
                 break
             }
         }
@@ -110,7 +111,11 @@ public enum GatewayMachine: ShardMachine {
         for event in entry.events {
             if let key = staleKey(of: event, entry.stamp, group, table) { return .stale(key) }
         }
-        let context = EntryContext(entry, group)
+        var context = EntryContext(entry, group)
+        if let state = context.mentionState {
+            facts.advanceMentions(to: state, isFirstEntry: facts == ShardFacts())
+        }
+        context.keepsMentions = facts.mentions != .absent
         facts.stamp = context.isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
         if let log = ChangeLog(entry, in: group) {
             for event in entry.events {
@@ -197,7 +202,7 @@ public enum GatewayMachine: ShardMachine {
             .countsInTotals,
             .auditPlaced, .opaque,
             .allChangesTold, .dueOwnersNamed, .changesKept, .postings, .split, .removed, .replayed,
-            .recordTold:
+            .recordTold, .mentions:
             return nil
         }
     }
@@ -228,7 +233,7 @@ public enum GatewayMachine: ShardMachine {
         _ entry: ShardEntry, in group: GroupID, _ table: inout Table, _ facts: inout ShardFacts
     ) {
         var context = EntryContext(entry, group)
-        context.replayedAt = facts.stamp
+        (context.replayedAt, context.keepsMentions) = (facts.stamp, facts.mentions != .absent)
         for event in entry.events {
             switch event {
             case .testClock(let lead): facts.testLead = max(facts.testLead ?? lead, lead)
@@ -323,7 +328,7 @@ public enum GatewayMachine: ShardMachine {
             tell(type, of: record.numbered(as: row), row, context, &table)
         case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold, .dueOwnersNamed,
             .answersByVersion,
-            .changesKept:
+            .changesKept, .mentions:
             break
         }
     }
@@ -339,6 +344,8 @@ public enum GatewayMachine: ShardMachine {
         let postedCount = current?.payment.ledger.count ?? 0
         let surpluses = current?.payment.surpluses ?? []
         let wasDue = current?.payment.expires
+        let named =
+            context.keepsMentions && current != nil ? Mentions.names(in: current!.payment) : []
         let sold = context.keepsTotals && current != nil ? Sales(current!.payment) : Sales()
         var lines: [EventLine] = []
         lines.reserveCapacity(2)
@@ -382,6 +389,9 @@ public enum GatewayMachine: ShardMachine {
         }
         SurplusBooks.post(payment, since: surpluses, context, &table)
         table.set(key, .payment(current!))
+        if context.keepsMentions {
+            Mentions.update(key, from: named, to: Mentions.names(in: payment), &table)
+        }
         if context.keepsTotals {
             let captured = payment.amountCaptured - sold.volume
             count(events, of: scope, captured: captured, context, &table)

@@ -245,6 +245,16 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         return result
     }
 
+    /// The same for a query; nil without an answer.
+    func forward(_ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant) async
+        -> QueryReply?
+    {
+        guard host.servingTerm == nil, loop.now < deadline,
+            case .reply(.query(let reply)) = await ask(.query(query, by: asker), deadline: deadline)
+        else { return nil }
+        return reply
+    }
+
     package func routeToLeader(_ request: MerchantRequest, mayBeDone: Bool = false) async
         -> CommandReply
     {
@@ -441,6 +451,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
             if isTaken == false { return .moved(to: nil) }
             answer = isTaken == nil ? nil : LateApproval.acknowledged
         case .merchant(let question):
+            if question.traffic != nil { node.budget.noteCaller() }
             guard await admission.admits(question) else { return .overloaded }
             return await serve(
                 question, isTraced: MerchantAsk.isTraced(payload), deadline: deadline)

@@ -23,6 +23,7 @@ public struct OpaqueRow: Hashable, Sendable {
     static func holds(_ kind: AggregateKind) -> Bool {
         kind == .profile || kind == .models || kind == .pack || kind == .cardHistory
             || kind == .knownProfile || kind == .retention || kind == .postingPage
+            || kind == .mention
             || RowKind.reservedForModels.contains(kind.rawValue)
     }
 

@@ -31,14 +31,6 @@ struct ShardAdmission: Sendable {
         return replica.aggregate(.idempotency(request.claim, in: replica.group)) != nil
     }
 
-    /// Pauses the scheduler after it has started some items.
-    func yieldToCallers(after count: Int) async {
-        // Callers are slowed from two thirds of the bound on.
-        let isBehind =
-            Self.isBehind(replica) || replica.unwrittenCount > ShardGateway.unwrittenCountMax / 2
-        await gate.loop.sleep(for: gate.pause(afterDueItems: count, isHeld: isBehind))
-    }
-
     /// The answer to a request that the leader has shed; nil, after a pause, to send it again.
     func answer(toShed question: MerchantAsk, mayHaveBegun: Bool) async -> MerchantAnswer? {
         if let (owner, urgency) = question.traffic { gate.leaderRefused(owner, urgency) }

@@ -84,6 +84,7 @@ public struct ShardFacts: Hashable, Sendable {
     public var era: UInt8 = 0
     /// Whether the shard has rows of assigned terminals.
     public var hasTerminals = false
+    public var mentions = MentionState.absent
     /// Nil until the shard takes part in a split.
     public var tenure: Tenure?
 
@@ -198,7 +199,7 @@ extension GatewayAggregate: ShardAggregate {
         case .method, .attempt, .eventCopy: true
         default:
             row.key.kind == .transaction || row.key.kind == .feedPage
-                || row.key.kind == .postingPage
+                || row.key.kind == .postingPage || row.key.kind == .mention
         }
     }
 
@@ -234,12 +235,14 @@ extension GatewayAggregate: ShardAggregate {
             writer.fields(name, balances)
         case .shard(let facts):
             writer.fields(facts.nextTraceSequence, facts.stamp)
+            // Before version 26 of the cluster this byte is a Bool.
+            let flags = (facts.hasTerminals ? 1 : 0) | facts.mentions.rawValue << 1
             if let tenure = facts.tenure {
-                writer.fields(facts.testLead ?? 0, facts.era, facts.hasTerminals, tenure)
+                writer.fields(facts.testLead ?? 0, facts.era, flags, tenure)
             } else {
-                if let lead = facts.testLead { writer.fields(lead) }
-                if facts.era > 0 || facts.hasTerminals { writer.fields(facts.era) }
-                if facts.hasTerminals { writer.fields(true) }
+                if let lead = facts.testLead ?? (flags > 1 ? 0 : nil) { writer.fields(lead) }
+                if facts.era > 0 || flags > 0 { writer.fields(facts.era) }
+                if flags > 0 { writer.fields(flags) }
             }
         case .attempt(let place), .place(let place):
             writer.fields(place.payment, UInt64(place.number), place.created)
@@ -322,7 +325,13 @@ extension GatewayAggregate: ShardAggregate {
             facts.stamp = try reader.field()
             if reader.remainingCount > 0 { facts.testLead = try reader.field(Int64.self) }
             if reader.remainingCount > 0 { facts.era = try reader.readByte() % EventID.eraCount }
-            if reader.remainingCount > 0 { facts.hasTerminals = try reader.field() }
+            if reader.remainingCount > 0 {
+                let flags = try reader.readByte()
+                guard let mentions = MentionState(rawValue: flags >> 1) else {
+                    throw .invalid(what: "flags of a shard", offset: reader.offset)
+                }
+                (facts.hasTerminals, facts.mentions) = (flags & 1 == 1, mentions)
+            }
             if reader.remainingCount > 0 { facts.tenure = try reader.field(Tenure.self) }
             self = .shard(facts)
         case .attempt:
@@ -348,7 +357,8 @@ extension GatewayAggregate: ShardAggregate {
         case .totals: self = .totals(try reader.field())
         case .turnover: self = .turnover(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case .profile, .knownProfile, .cardHistory, .models, .pack, .postingPage, .retention:
+        case .profile, .knownProfile, .cardHistory, .models, .pack, .postingPage, .retention,
+            .mention:
             self = .opaque(try reader.field())
         case nil where OpaqueRow.holds(row.key.kind): self = .opaque(try reader.field())
         case nil:

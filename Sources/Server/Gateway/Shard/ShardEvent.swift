@@ -61,8 +61,9 @@ public enum ShardEvent: Hashable, Sendable {
     /// An event whose copy is not stored as a version: a further one about a change, or one about
     /// a change that a restore undoes, so that later events keep their ids.
     case recordTold(MerchantRecord, EventType)
-    /// From version 26 on.
+    /// This and the next case need version 26.
     indirect case postings(PostingEvent)
+    case mentions(MentionState)
 }
 
 /// A row within its shard.
@@ -128,6 +129,7 @@ extension ShardEvent: BinaryCodable {
         case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
         case .countsInTotals(let withTurnover): writer.fields(withTurnover ? 43 : 40)
         case .postings(let event): writer.fields(230 as UInt8, event)
+        case .mentions(let state): writer.fields(241 as UInt8, state.rawValue)
         case .changesKept: writer.fields(227 as UInt8)
         case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .dueOwnersNamed: writer.fields(120)
@@ -177,6 +179,7 @@ extension ShardEvent: BinaryCodable {
         case 40: self = .countsInTotals(withTurnover: false)
         case 43: self = .countsInTotals(withTurnover: true)
         case 230: self = .postings(try reader.field())
+        case 241: self = .mentions(try reader.readEnum())
         case 227: self = .changesKept
         case 240: self = .removed(try reader.field())
         case 120: self = .dueOwnersNamed

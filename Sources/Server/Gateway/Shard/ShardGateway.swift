@@ -53,6 +53,7 @@ package actor ShardGateway: LoopActor {
     nonisolated let deferrals: DeferralQueue
     package nonisolated let faults: FaultOrders
     nonisolated let meter: LoadMeter
+    nonisolated let breaks: OpenBreaks
     package nonisolated var work: WorkGuard { place.directory.work }
     package nonisolated var sessions: SessionSteps { SessionSteps(shard: self) }
     /// Nil outside the term.
@@ -89,6 +90,7 @@ package actor ShardGateway: LoopActor {
     package nonisolated var window: WindowOfDoubt { onLoop { $0.doubts } }
     /// Whether the shard has the lake's log of changes, and is known to have its posting logs.
     private var keepsChanges = false, keepsPostings = false
+    private var keepsMentions = false
 
     init(
         at place: MerchantShard, term: Term, options: GatewayOptions,
@@ -138,6 +140,7 @@ package actor ShardGateway: LoopActor {
         pageCards = PageCards(loop: loop)
         faults = FaultOrders(loop: loop)
         meter = LoadMeter(replica)
+        breaks = OpenBreaks(replica)
     }
 
     // MARK: The term
@@ -150,6 +153,8 @@ package actor ShardGateway: LoopActor {
         let facts = await replica.facts()
         held = facts.holding(of: group, foundingCount: host.shardCount)
         if facts.tenure != nil { host.noteInUse(.splits) }
+        keepsMentions = facts.mentions != .absent
+        await breaks.forget()
         if let held { await traces.resume(after: facts, held) }
         await clock.raiseTestLead(to: facts.testLead ?? options.firstTestLead)
         if facts.testLead != nil { host.noteInUse(.testClock) }
@@ -333,6 +338,9 @@ package actor ShardGateway: LoopActor {
         if version.supports(.testClock) { kept.append(.testClock(lead: clock.testLead)) }
         if let mark = ShardEvent.totalsMark(of: events, in: version) { kept.append(mark) }
         if !keepsPostings, !isClosed, version.supports(.postings) { kept.append(.postings(.begun)) }
+        if !keepsMentions, !isClosed, held != nil, version.supports(.mentions) {
+            kept.append(.mentions(.building))
+        }
         kept += events
         if version.supports(.furtherEvents), events.contains(where: { $0.isToldInTwoWays }) {
             kept.append(.allChangesTold)
@@ -362,6 +370,10 @@ package actor ShardGateway: LoopActor {
         traces.onLoop { $0.committed(entry) }
         metrics.committed(events)
         if !keepsPostings { for case .postings in entry.events { keepsPostings = true } }
+        if !keepsMentions, case .shard(let facts)? = replica.aggregate(.shard(group)) {
+            keepsMentions = facts.mentions != .absent
+        }
+        breaks.onLoop { $0.committed(events) }
         if openedAt != nil { for case .backup(.doubt(let doubt)) in events { doubts.note(doubt) } }
         if case .split(.purged(_, isLast: true))? = events.first { held?.handover = nil }
         decider.committed(events)

@@ -43,6 +43,8 @@ package enum RowFate: Hashable, Sendable {
         case .money(let row): self.init(row)
         case .backup(let row): self.init(row)
         case .opaque(let row) where row.kind == .retention: self = RetentionRows.fate(of: row)
+        case .opaque(let row) where row.kind == .mention:
+            self.init(IdentifierStem(beginning: row.id))
         case .opaque(let row): self = row.merchantDigest.map { .followsOwner($0) } ?? .stays
         case .shard, .auditPlace, .changes, .postings: self = .stays
         }

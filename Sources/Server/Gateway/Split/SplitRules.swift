@@ -94,7 +94,7 @@ enum SplitRules {
         case .stored(let rows): return slots != nil && rows.allSatisfy { serves(RowFate($0).slot) }
         case .replayed(let entries):
             return entries.allSatisfy { $0.events.allSatisfy { admits($0, under: tenure) } }
-        case .erased, .removed, .opaque, .auditPlaced: return slots != nil
+        case .erased, .removed, .opaque, .auditPlaced, .mentions: return slots != nil
         case .clockCorrected, .eventsKept, .testClock, .backup, .idRangesSkipped, .countsInTotals,
             .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .postings, .split:
             return true

@@ -46,6 +46,10 @@ package actor LakeService: AnsweringService {
             var batch = try await start(ask)
             if !ask.isProbe { try await fill(&batch, slots) }
             result = .success(batch)
+            // The rows of an object have about a quarter of a kilobyte.
+            await shard.budget.spend(
+                WorkBudget.steps(forRows: batch.rows.count / 256), for: WorkParty("lake"),
+                until: shard.halfway(to: deadline))
         } catch {
             result = .failure(error)
         }

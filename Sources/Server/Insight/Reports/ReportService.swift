@@ -167,7 +167,7 @@ package actor ReportService: ShardService {
         if run.pieceCount > 0 {
             let numbers = (0..<run.pieceCount).suffix(Self.removedCountMax)
             let rows = numbers.map { MoneyRow.piece(run.file, $0, []) }
-            await loop.sleep(for: .milliseconds(20))
+            await shard.spend(1, for: run.owner)
             return await commit(
                 run.with(run.state, pieceCount: numbers.lowerBound), rows, over: &run)
         }
@@ -180,10 +180,8 @@ package actor ReportService: ShardService {
     }
 
     private func write(_ run: inout ReportRun, _ draft: inout Draft) async -> Bool {
-        let (size, begun) = (EvidenceFile.pieceByteCount, loop.now)
+        let size = EvidenceFile.pieceByteCount
         guard let more = await draft.walk.next() else { return false }
-        // Bounded, as the reading may have waited for a repair.
-        let pauseEnd = loop.now + min((loop.now - begun) * 2, .seconds(1))
         var rest = (draft.bytes + more)[...]
         let byteCount = run.pieceCount * size + rest.count
         guard byteCount <= ReportRun.byteCountMax else {
@@ -204,7 +202,7 @@ package actor ReportService: ShardService {
             let now = shard.clock.now(isLive: run.owner.isLive)
             return await commit(run.with(.succeeded(at: now, byteCount: byteCount)), over: &run)
         }
-        await loop.sleep(for: max(.zero, pauseEnd - loop.now))
+        await shard.spend(WorkBudget.steps(forRows: ReportWalk.pageCount), for: run.owner)
         return true
     }
 

@@ -21,7 +21,7 @@ struct ReportWalk: Sendable {
     private(set) var isAtEnd = false
 
     /// Payments wait for the same thread.
-    private static let pageCount = 256
+    static let pageCount = 256
 
     init(
         _ run: ReportRun, zone: ZoneOffsets, after carried: CurrencySums,

@@ -6,8 +6,7 @@ package import Primitives
 import Records
 import StateStore
 
-// Erases a person. Copies of personal data are in payments, events and stored answers, which no
-// index lists by person, so the shard is searched.
+// Erases a person, with the copies of its data in payments, events and stored answers.
 //
 //   search ─┬─ more objects of the person ──▶ search
 //           ├─ a legal hold ────────────────▶ held
@@ -23,8 +22,6 @@ package actor ErasureService: AnsweringService {
 
     private let shard: ShardGateway
     private var replica: Replica<GatewayMachine> { shard.replica }
-    /// Whether a search leaves two thirds of the reading thread to requests.
-    private let isPaced: Bool
     /// Erasures that run, and those whose result was not fetched yet.
     private var erasures: [ErasureSubject: ErasureState] = [:]
 
@@ -36,8 +33,7 @@ package actor ErasureService: AnsweringService {
     private static let erasedCountMax = 256
     private static let shownCountMax = 20
 
-    package init(_ shard: ShardGateway, isPaced: Bool = false) {
-        self.isPaced = isPaced
+    package init(_ shard: ShardGateway) {
         self.shard = shard
         loop = shard.loop
     }
@@ -136,7 +132,7 @@ package actor ErasureService: AnsweringService {
         let stems = scope.customers.map(\.stem).sorted()
         let names = await ImportedNames(of: owner, for: stems) { await replica.stored($0) }
         let imported = stems.compactMap { names[$0] }.map(PersonalValue.id)
-        while var findings = await search(scope) {
+        while var findings = await PersonSearch(shard: shard, owner: owner).findings(in: scope) {
             let items = await shard.lists.items(with: findings.values.union(imported), of: owner)
             let found = findings.objects.union(items)
             if found.isSubset(of: scope.objects) {
@@ -160,19 +156,6 @@ package actor ErasureService: AnsweringService {
             let object = PersonalObject(.record(.customer), stem, isLive: owner.isLive)
             findings.open.append(PrivacyObstacle(.unfinished, object))
         }
-    }
-
-    private func search(_ scope: ErasureScope) async -> ErasureScope.Findings? {
-        var findings = ErasureScope.Findings()
-        for kind in ErasureScope.kinds {
-            var portions = replica.keyedPortions(kind) { scope.search($0, $1) }
-            while !shard.hasEnded, case let begun = loop.now, let found = await portions.next() {
-                findings.add(found)
-                // Bounded, as the reading may have waited for a repair.
-                if isPaced { await loop.sleep(for: min((loop.now - begun) * 2, .seconds(1))) }
-            }
-        }
-        return shard.hasEnded ? nil : findings
     }
 
     /// In the lanes of the rows: a change that was decided before would bring the whole object

@@ -26,7 +26,7 @@ package actor PrivacyService: ShardService {
     private static let cancelPatience = Duration.seconds(30)
 
     package init(_ shard: ShardGateway) {
-        (self.shard, loop, eraser) = (shard, shard.loop, ErasureService(shard, isPaced: true))
+        (self.shard, loop, eraser) = (shard, shard.loop, ErasureService(shard))
     }
 
     package func refusal(of record: MerchantRecord) async -> Refusal? {

@@ -41,6 +41,8 @@ package struct AgingObject: Sendable {
     package var outlastsPeriods = false
     /// The date of an invoice, a credit note or a copy, from which the period of `invoices` runs.
     var issued: Timestamp?
+    /// A user that the index of mentions lacks: an invoice's subscription.
+    var partner: RecordID?
     var lane = Lane.treasury
     var mailbox: PaymentID?
     /// Grows with the number of its rows.
@@ -92,6 +94,15 @@ package struct AgingObject: Sendable {
         .compactMap { kind in kind.policy.turn.map { (turn: $0, kind: kind) } }
         .sorted { ($0.turn, $0.kind) < ($1.turn, $1.kind) }.map(\.kind)
 
+    /// Whether a whole pass meets users of the first kind before it judges the second. Cards and
+    /// customers keep each other.
+    static func marks(_ user: AggregateKind, _ used: AggregateKind) -> Bool {
+        if user == .method { return used == .customer || used == .method }
+        guard let first = kinds.firstIndex(of: user), let second = kinds.firstIndex(of: used)
+        else { return false }
+        return first < second
+    }
+
     private mutating func describe(_ recorded: RecordedPayment) {
         let payment = recorded.payment
         let source = BalanceTransaction.Source.payment(payment)
@@ -132,7 +143,9 @@ package struct AgingObject: Sendable {
         (uses, mailbox) = (aging.uses.map { [$0] } ?? [], aging.payment)
         if aging.customer != nil { erasedBy = [.customers] }
         switch record {
-        case .invoice(let invoice) where invoice.number != nil: issued = invoice.finalization?.at
+        case .invoice(let invoice):
+            if invoice.number != nil { issued = invoice.finalization?.at }
+            partner = invoice.subscription.map { RecordID(.subscription, $0.stem) }
         case .creditNote(let note): issued = note.created
         case .keptDocument(let copy):
             issued = copy.issued
@@ -146,7 +159,7 @@ package struct AgingObject: Sendable {
 
     /// The object's own row, and its lines in all indexes. Lines of due times expire by themselves.
     package func rows(of aggregate: GatewayAggregate) -> [AggregateKey] {
-        var keys = [key]
+        var keys = [key] + Mentions.rows(of: key, aggregate).map { $0.key(in: key.group) }
         func add(_ kind: AggregateKind, _ id: String) {
             keys.append(AggregateKey(group: key.group, kind: kind, id: id))
         }

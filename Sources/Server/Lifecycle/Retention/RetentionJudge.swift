@@ -87,6 +87,34 @@ package struct RetentionJudge: Sendable {
         days[kind].map { now.advanced(byMilliseconds: -Int64($0) * CivilDay.milliseconds) }
     }
 
+    /// Those of the periods that the object has outlived, unless a user turns up.
+    package func undecided(_ kinds: [DataKind], of object: AgingObject) -> [DataKind] {
+        object.key.kind == .payment ? [] : kinds.filter { hasOutlived(object, $0) }
+    }
+
+    /// The earliest time at which a later pass with the same periods may do more than keep it.
+    package func nextLook(at object: AgingObject) -> Timestamp {
+        // A stamp counts by a payment that has outlived the period on the test clock.
+        let lead = object.owner.isLive ? 0 : testLead
+        func end(of kind: DataKind, from start: Timestamp?) -> Timestamp? {
+            guard let start, start != AgeMap.never, let count = days[kind] else { return nil }
+            return start.advanced(byMilliseconds: Int64(count) * CivilDay.milliseconds - lead)
+        }
+        let invoices = end(of: .invoices, from: object.issued)
+        if object.key.kind == AggregateKind(.keptDocument) { return invoices ?? AgeMap.never }
+        var ends = object.erasedBy.compactMap { end(of: $0, from: object.lastUsed) }
+        if object.key.kind != .customer || object.erasedBy.isEmpty,
+            let removal = end(of: .payments, from: object.lastUsed)
+        {
+            // Its erasure does not wait for the period of invoices.
+            ends.append(object.erasedBy.isEmpty ? max(removal, invoices ?? removal) : removal)
+        }
+        if object.stampOfLastUse != nil {
+            ends += days.keys.compactMap { end(of: $0, from: object.lastUsed) }.filter { $0 >= now }
+        }
+        return ends.min() ?? AgeMap.never
+    }
+
     private func hasOutlived(_ object: AgingObject, _ kind: DataKind) -> Bool {
         guard var end = cutoff(of: kind), kind != .customers || end >= removedBefore else {
             return false

@@ -5,13 +5,16 @@ import Payments
 import Primitives
 import Records
 import StateStore
+import Topology
 
 // One walk through a shard's aging rows.
 //
 //   a portion ─▶ judge ─▶ a batch of one merchant ─▶ the service's turn ─▶ the objects' lanes
 //             ─▶ judge their newest states ─▶ one entry: removals, erasures, carried sums
 //
-// Only entries are kept: a new leader begins again, and finds less to do.
+// The first pass of a term reads every row, and so meets each user before the objects that it
+// keeps. Later ones read the stretches that their `AgeMemory` names, and look the users up.
+// Only entries are stored: a new leader begins again, and finds less to do.
 actor RetentionPass: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -21,20 +24,25 @@ actor RetentionPass: LoopActor {
     private let policy: RetentionPolicy
     private let isPreview: Bool
     private var judge: RetentionJudge
+    private(set) var memory: AgeMemory
+    /// Nil in a pass that reads every row.
+    private var users: UserSearch?
     private var counts = SweepCounts()
     /// The seconds that it may still wait for merchants' reports. Later batches stay for a day.
     private var patience = 600
 
     /// About 64 payments, for which the treasury's lane is held.
     private static let batchWeight: UInt64 = 256
+    private static let party = WorkParty("retention")
 
     init(
         _ service: RetentionService, _ policy: RetentionPolicy, _ judge: RetentionJudge,
-        isPreview: Bool
+        after earlier: AgeMemory?, isPreview: Bool
     ) {
         (self.service, self.policy, self.judge, self.isPreview) = (
             service, policy, judge, isPreview
         )
+        memory = earlier.flatMap { $0.holds(for: judge) ? $0 : nil } ?? AgeMemory(for: judge)
         loop = service.loop
     }
 
@@ -43,12 +51,19 @@ actor RetentionPass: LoopActor {
     /// Nil when it has ended early.
     func run() async -> SweepCounts? {
         let begun = shard.clock.nextStamp()
-        // Open breaks keep their payments, and cards in use their customers.
-        guard await walk(.clearingBreak, onlyMarks: true) else { return nil }
-        for kind in AgingObject.kinds {
-            if kind == .customer, await !walk(.method, onlyMarks: true) { return nil }
-            guard await walk(kind, onlyMarks: false) else { return nil }
+        if !memory.maps.isEmpty, let index = await MentionSearch(shard) {
+            users = UserSearch(self, shard, index)
+            judge.testStamps.merge(memory.testStamps, uniquingKeysWith: max)
+        } else {
+            memory = AgeMemory(for: judge)
         }
+        await markOpenBreaks()
+        for kind in AgingObject.kinds {
+            // Cards in use keep their customers.
+            if kind == .customer, users == nil, await !markCards() { return nil }
+            guard await walk(kind) else { return nil }
+        }
+        memory.testStamps = judge.testStamps
         if isPreview { return counts }
         guard await expirePostings() else { return nil }
         await service.beginTurn()
@@ -92,6 +107,7 @@ actor RetentionPass: LoopActor {
 
     /// Marks objects that commits have begun to use after the walk has passed their users.
     func committed(_ events: [ShardEvent]) {
+        memory.committed(events, in: shard.group)
         func keep(_ key: AggregateKey) {
             if let object = replica.aggregate(key).flatMap({ AgingObject(key, $0) }) {
                 judge.keep(object)
@@ -108,38 +124,125 @@ actor RetentionPass: LoopActor {
         }
     }
 
-    private func walk(_ kind: AggregateKind, onlyMarks: Bool) async -> Bool {
-        var portions = replica.keyedPortions(kind) {
+    /// Open breaks keep their payments.
+    private func markOpenBreaks() async {
+        let open = await shard.openBreaks().map { GatewayAggregate.money(.break($0)) }
+        for case .money(let row) in await open + replica.openAggregates(.clearingBreak) {
+            guard let object = AgingObject(row.key(in: shard.group), .money(row)) else { continue }
+            await mark(by: completed(object))
+        }
+    }
+
+    private func markCards() async -> Bool {
+        var portions = replica.keyedPortions(.method) {
             zip($0, $1).compactMap { AgingObject($0, $1) }
         }
-        var begun = loop.now
         while !isOver, let objects = await portions.next() {
-            var due: [AgingObject] = []
-            for var object in objects {
-                await complete(&object)
-                let verdict = judge.verdict(on: object)
-                guard !onlyMarks, verdict != .keep, await !hasParent(object) else { continue }
-                if isPreview || verdict == .open || verdict == .held {
-                    count(verdict)
-                } else {
-                    due.append(object)
-                }
-            }
-            await pause(since: begun)
-            while !due.isEmpty {
-                let batch = Self.takeBatch(from: &due)
-                while await !perform(batch) {
-                    guard !isOver, await isLawful() else { return false }
-                    await loop.sleep(for: .milliseconds(200))
-                }
-            }
-            begun = loop.now
+            for object in objects { await mark(by: completed(object)) }
+            await shard.budget.spend(WorkBudget.steps(forRows: objects.count), for: Self.party)
         }
         return !isOver
     }
 
+    func mark(by user: AgingObject) { _ = judge.verdict(on: user) }
+
+    /// Loop only.
+    nonisolated func undecided(_ periods: [DataKind], of object: AgingObject) -> [DataKind] {
+        onLoop { $0.judge.undecided(periods, of: object) }
+    }
+
+    /// Reads the stretches of a kind that are due.
+    private func walk(_ kind: AggregateKind) async -> Bool {
+        // The index of mentions lacks these users.
+        if memory.maps[kind] == nil || Mentions.unindexedKinds.contains(kind) {
+            memory.maps[kind] = AgeMap()
+        }
+        var (place, start) = (0, AggregateName?.none)
+        while !isOver, memory.maps[kind]?.stretches.indices.contains(place) == true,
+            let stretch = memory.maps[kind]?.stretches[place]
+        {
+            defer { start = stretch.last }
+            guard stretch.due <= judge.now else {
+                place += 1
+                continue
+            }
+            memory.maps[kind]?.beginReading(at: place)
+            guard let parts = await read(kind, after: start, through: stretch.last) else {
+                return false
+            }
+            place = memory.maps[kind]?.endReading(at: place, as: parts) ?? place
+        }
+        return !isOver
+    }
+
+    /// Judges a stretch, and returns its parts that have objects. Nil when the pass ends before.
+    private func read(
+        _ kind: AggregateKind, after start: AggregateName?, through end: AggregateName?
+    )
+        async -> [AgeMap.Stretch]?
+    {
+        var (parts, last) = ([AgeMap.Stretch](), start?.description)
+        let (slots, limit) = (shard.slots, shard.options.bounds.page(AgeMap.rowCount))
+        while true {
+            let page = await replica.keyedPage(kind, after: last, limit: limit) {
+                keys, rows, next in
+                // A split hides the rows of the merchants that have moved.
+                let own = zip(keys, rows).filter { key, row in
+                    key.name <= end ?? key.name
+                        && RowFate(key, row).slot.map { slots?.contains($0) == true } ?? true
+                }
+                let objects = own.sorted { $0.0.name < $1.0.name }.compactMap {
+                    AgingObject($0, $1)
+                }
+                return (objects, next)
+            }
+            guard !isOver, let (objects, next) = page, let due = await settle(objects) else {
+                return nil
+            }
+            let name = next.map { AggregateName($0) }
+            if !objects.isEmpty { parts.append(AgeMap.Stretch(through: name, due: due)) }
+            guard let name, end.map({ name < $0 }) ?? true else { return parts }
+            last = next
+        }
+    }
+
+    /// Does what is due, and returns the time of the next look. Nil when the pass ends before.
+    private func settle(_ objects: [AgingObject]) async -> Timestamp? {
+        var (due, next, rowCount) = ([AgingObject](), AgeMap.never, objects.count)
+        for found in objects {
+            let object = await completed(found)
+            rowCount += await markUsers(of: object)
+            let verdict = judge.verdict(on: object)
+            next = min(next, verdict == .keep ? judge.nextLook(at: object) : AgeMap.always)
+            guard verdict != .keep, await !hasParent(object) else { continue }
+            if isPreview || verdict == .open || verdict == .held {
+                count(verdict)
+            } else {
+                due.append(object)
+            }
+        }
+        await shard.budget.spend(WorkBudget.steps(forRows: rowCount), for: Self.party)
+        while !due.isEmpty {
+            let batch = Self.takeBatch(from: &due)
+            while await !perform(batch) {
+                guard !isOver, await isLawful() else { return nil }
+                await loop.sleep(for: .milliseconds(200))
+            }
+        }
+        return next
+    }
+
+    /// Returns the number of rows that it has read.
+    private func markUsers(of object: AgingObject) async -> Int {
+        guard var search = users else { return 0 }
+        await search.markUsers(of: object)
+        users = search
+        return search.readCount
+    }
+
     /// Adds the facts that its row lacks.
-    private func complete(_ object: inout AgingObject) async {
+    func completed(_ found: AgingObject) async -> AgingObject {
+        var object = found
         if let source = shard.options.sources.first(where: { $0.name == object.source }) {
             object.owner = MerchantMode(merchant: .operators, isLive: source.isLive)
         }
@@ -150,11 +253,15 @@ actor RetentionPass: LoopActor {
         if let id = object.keeper {
             object.outlastsPeriods = await replica.customer(id)?.details != nil
         }
-        guard object.endsWithAccount || object.party != nil else { return }
+        guard object.endsWithAccount || object.party != nil else { return object }
         let closed = await replica.account(object.owner.merchant)?.closed
-        guard let party = object.party else { return object.lastUsed = closed ?? object.lastUsed }
+        guard let party = object.party else {
+            object.lastUsed = closed ?? object.lastUsed
+            return object
+        }
         let customerExists = await replica.customer(party)?.details != nil
         object.awaitParties(merchantClosed: closed, customerExists: customerExists)
+        return object
     }
 
     private func hasParent(_ object: AgingObject) async -> Bool {
@@ -170,14 +277,6 @@ actor RetentionPass: LoopActor {
         case .remove: counts.removed += 1
         case .open: counts.open += 1
         case .held: counts.held += 1
-        }
-    }
-
-    /// Leaves two thirds of the time to payments, and waits for a store that is behind.
-    private func pause(since begun: MonotonicInstant) async {
-        await loop.sleep(for: min((loop.now - begun) * 2, .seconds(2)))
-        while replica.unwrittenCount > ShardGateway.unwrittenCountMax / 2, !isOver {
-            await loop.sleep(for: .milliseconds(50))
         }
     }
 
@@ -207,13 +306,13 @@ actor RetentionPass: LoopActor {
             patience -= 1
             await loop.sleep(for: .seconds(1))
         }
-        let begun = loop.now
         await replica.prefetch(batch.map(\.key))
         guard await isLawful() else { return false }
         await service.beginTurn()
         let isDone = isOver ? false : await commitInLanes(batch)
         await service.endTurn()
-        await pause(since: begun)
+        // At the budget's floor, 800 objects a second.
+        await shard.budget.spend(1 + batch.count / 16, for: Self.party)
         return isDone
     }
 
@@ -259,17 +358,23 @@ actor RetentionPass: LoopActor {
         let (owner, before) = (batch[0].owner, counts)
         var (record, sums) = (await replica.sweepRecord(), await replica.carried(of: owner))
         var (removed, erased, carries) = ([AggregateKey](), [AggregateKey](), false)
-        for key in batch.map(\.key) {
-            guard let aggregate = await replica.fetch(key), var object = AgingObject(key, aggregate)
+        let hasMentions = shard.host.clusterVersion.supports(.mentions)
+        for judged in batch {
+            let key = judged.key
+            guard let aggregate = await replica.fetch(key), let found = AgingObject(key, aggregate)
             else { continue }
-            await complete(&object)
+            let object = await completed(found)
+            // A card that was attached or detached meanwhile has other users.
+            if (object.anchors, object.erasedBy) != (judged.anchors, judged.erasedBy) {
+                _ = await markUsers(of: object)
+            }
             let verdict = judge.verdict(on: object)
             count(verdict)
             // The erasure of a card orders its removal at a processor.
             let reference = aggregate.record.flatMap { PaymentMethod(record: $0) }?.reference
             if verdict == .erase || verdict == .remove && reference != nil { erased.append(key) }
             guard verdict == .remove else { continue }
-            removed += object.rows(of: aggregate)
+            removed += object.rows(of: aggregate).filter { hasMentions || $0.kind != .mention }
             guard AggregateKind.transactionSources.contains(key.kind) else { continue }
             sums.add(aggregate.transactions, lastUsed: object.lastUsed)
             record.movements.add(aggregate, lastUsed: object.lastUsed)

@@ -21,6 +21,8 @@ package actor RetentionService: AnsweringService {
     private var mayHavePolicy = true
     private var isSweeping = false
     private(set) var pass: RetentionPass?
+    /// Of the last whole pass; the next one has it while it runs.
+    private var memory: AgeMemory?
     /// As of the last look for a due pass.
     private(set) var isOverdue = false
     private var isPreviewing = false
@@ -37,10 +39,11 @@ package actor RetentionService: AnsweringService {
     }
 
     /// An adoption may have brought a policy.
-    package func open() { mayHavePolicy = true }
+    package func open() { (mayHavePolicy, memory) = (true, nil) }
 
     package nonisolated func committed(_ events: [ShardEvent]) {
         onLoop { $0.pass }?.onLoop { $0.committed(events) }
+        onLoop { $0.memory?.committed(events, in: shard.group) }
     }
 
     package func addBacklog(to backlog: inout GatewayBacklog) {
@@ -94,7 +97,7 @@ package actor RetentionService: AnsweringService {
     private func commit(_ row: OpaqueRow) async -> Bool {
         shard.host.noteInUse(.retention)
         var record = await replica.sweepRecord()
-        (record.isOutdated, pass) = (true, nil)
+        (record.isOutdated, pass, memory) = (true, nil, nil)
         defer {
             mayHavePolicy = true
             wake()
@@ -148,7 +151,11 @@ package actor RetentionService: AnsweringService {
             await beginTurn()
             if let policy = await policy() { pass = await makePass(policy, isPreview: false) }
             endTurn()
-            if await pass?.run() == nil { await loop.sleep(for: .milliseconds(500)) }
+            guard let running = pass, await running.run() != nil else {
+                await loop.sleep(for: .milliseconds(500))
+                continue
+            }
+            if pass === running { memory = running.onLoop { $0.memory } }
         }
     }
 
@@ -181,7 +188,8 @@ package actor RetentionService: AnsweringService {
         for (kind, count) in days where count <= days[.payments] ?? 0 {
             judge.testStamps[kind] = record.testStamp
         }
-        return RetentionPass(self, policy, judge, isPreview: isPreview)
+        let earlier = isPreview ? nil : memory.take()
+        return RetentionPass(self, policy, judge, after: earlier, isPreview: isPreview)
     }
 
     /// One at a time: the repeated ask of another starts it later.

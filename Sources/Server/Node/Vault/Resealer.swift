@@ -33,9 +33,8 @@ actor Resealer: LoopActor {
     /// Shards without outdated rows, with the generation of their state then.
     private var cleanStates: [GroupID: UInt64] = [:]
 
-    private static let pauseMin = Duration.seconds(1)
-    /// The pause is so many times the count, so that waiting costs a fifth of a thread at most.
-    private static let pauseFactor = 4
+    /// The time between two counts, by which the progress of the leaders and the log is noticed.
+    private static let pauses = Duration.seconds(1)...Duration.seconds(60)
 
     init(
         hosts: MerchantShards, _ linkShards: LinkShards, _ router: GatewayRouter,
@@ -105,9 +104,9 @@ actor Resealer: LoopActor {
                 }
             }
             (reported, reportedShardCount) = ((goal, counted), shardCount)
-            let pause = max(Self.pauseMin, (loop.now - begun) * Self.pauseFactor)
+            let pause = counted.rows > 0 ? .zero : min(loop.now - begun, Self.pauses.upperBound)
             for host in hosts where goal == self.goal { await reseal(host) }
-            await loop.sleep(for: pause)
+            await loop.sleep(for: max(pause, Self.pauses.lowerBound))
         }
     }
 

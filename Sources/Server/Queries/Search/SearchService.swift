@@ -22,6 +22,7 @@ package actor SearchService: SearchRole {
 
     private let replica: Replica<GatewayMachine>
     private let work: WorkGuard
+    private let budget: WorkBudget
     private var indexed: [SearchList: IndexedList] = [:]
     private var feeds: [MerchantMode: (index: FeedIndex, notedAt: MonotonicInstant)] = [:]
     private var feedByteCount = 0
@@ -42,7 +43,7 @@ package actor SearchService: SearchRole {
     private static let interval = Duration.seconds(1)
 
     package init(_ shard: ShardGateway) {
-        (replica, loop, work) = (shard.replica, shard.loop, shard.work)
+        (replica, loop, work, budget) = (shard.replica, shard.loop, shard.work, shard.budget)
     }
 
     /// The list's index. Use it at once: the next commit makes it stale.
@@ -111,7 +112,7 @@ package actor SearchService: SearchRole {
                 .delivered, .cardsResealed, .testClock, .stored, .balanceAvailable, .backup,
                 .idRangesSkipped, .changesKept, .postings, .removed,
                 .countsInTotals, .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed,
-                .answersByVersion, .split:
+                .answersByVersion, .split, .mentions:
                 continue
             }
         }
@@ -189,15 +190,14 @@ package actor SearchService: SearchRole {
         else { return false }
         defer { mark.end() }
         guard let stretch = indexed[list]?.index.begin() else { return false }
-        let begun = loop.now
         let blocks = await replica.read(list, stretch, limit: Self.readLimit) { objects, start in
             SearchIndex.blocks(
                 of: objects.map { ($0.position, SearchTerm.all(of: $0.object)) }, from: start)
         }
         guard let blocks else { return false }
         indexed[list]?.index.finish(with: blocks)
-        // Pauses for a third of the time, so that payments are not delayed.
-        await loop.sleep(for: (loop.now - begun) / 2)
+        let party = WorkParty(list.owner, isLive: !list.owner.hasSuffix(":test"))
+        await budget.spend(WorkBudget.steps(forRows: Self.readLimit), for: party)
         return true
     }
 

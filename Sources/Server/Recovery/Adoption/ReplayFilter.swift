@@ -75,6 +75,8 @@ package struct ReplayFilter: Sendable {
             return [event]
         // An earlier copy's replay is read from the log that it came from.
         case .replayed, .split, .clockCorrected, .auditPlaced, .changesKept: return []
+        // The rows of the index are not replayed, so the copy completes it by itself.
+        case .mentions: return []
         }
     }
 

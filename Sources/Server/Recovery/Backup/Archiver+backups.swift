@@ -173,6 +173,8 @@ extension Archiver {
                     return part.count
                 }
                 job?.byteCount += UInt64(byteCount)
+                // Even at the budget's floor, a shard of 8 GB takes only some twenty minutes.
+                await node.budget.spend(byteCount >> 17, for: WorkParty("backup"))
             }
             return base
         } catch {

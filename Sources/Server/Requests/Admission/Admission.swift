@@ -68,7 +68,6 @@ package struct Admission: Sendable {
     /// The next rounds of merchants whose waiting requests were all served lately.
     private var nextRounds: [MerchantMode: Int] = [:]
     private var lastTicket: Ticket = 0
-    private var lastArrival: MonotonicInstant?
     /// The last requests that had to wait and were of no flood: of any mode, and of live mode.
     private var lastModest: (any: Arrival?, live: Arrival?) = (nil, nil)
     private var room = countPerTurn
@@ -91,7 +90,6 @@ package struct Admission: Sendable {
         _ urgency: Urgency, isHeld: Bool, at now: MonotonicInstant
     ) -> Bool {
         look(at: now)
-        lastArrival = now
         guard room > 0, waitingCount == 0, urgency != .list || takesLists, !isHeld else {
             return false
         }
@@ -138,15 +136,6 @@ package struct Admission: Sendable {
             }
         }
         return nil
-    }
-
-    /// The pause of a shard's scheduler after each item: 33 a second while requests wait, so that
-    /// timers never starve; no limit on a node without any. Beside other requests it is 390 a
-    /// second, close to the least that does 100,000 in five minutes: the store's syncs grow with
-    /// the rate, and commits wait behind them.
-    package func pauseAfterDueItem(isHeld: Bool, at now: MonotonicInstant) -> Duration {
-        if isHeld || waitingCount > 0 { return .milliseconds(30) }
-        return lastArrival.map { now - $0 < Self.waitMax } == true ? .microseconds(2560) : .zero
     }
 
     /// The time until `beginTurn` is due, zero for the loop's next turn; nil while none is needed.

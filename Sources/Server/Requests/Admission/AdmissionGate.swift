@@ -27,6 +27,8 @@ public actor AdmissionGate: LoopActor {
     private static let shedCountPerArrival = 4
 
     private let isBehind: Backlog
+    /// Called while more requests wait than the next turn begins.
+    private let onQueue: @Sendable () -> Void
     private var admission = Admission()
     private var waiters: [Admission.Ticket: Resumption<Bool>] = [:]
     private var isTurnAwaited = false
@@ -36,9 +38,10 @@ public actor AdmissionGate: LoopActor {
 
     package init(
         loop: any NodeLoop, metrics: MetricRegistry = MetricRegistry(),
+        onQueue: @escaping @Sendable () -> Void = {},
         isBehind: @escaping Backlog = { _, _ in false }
     ) {
-        self.isBehind = isBehind
+        (self.isBehind, self.onQueue) = (isBehind, onQueue)
         self.loop = loop
         refusals = metrics.counter(
             "sunny_requests_shed_total", "Requests refused under overload.",
@@ -97,11 +100,6 @@ public actor AdmissionGate: LoopActor {
         }
     }
 
-    /// See `Admission`. Loop only.
-    package nonisolated func pause(afterDueItems count: Int, isHeld: Bool) -> Duration {
-        onLoop { $0.admission.pauseAfterDueItem(isHeld: isHeld, at: loop.now) * count }
-    }
-
     /// Counts a query while it is answered from this node's store. Loop only.
     package nonisolated func reading(
         _ query: MerchantQuery, _ answer: () async -> QueryReply
@@ -133,6 +131,7 @@ public actor AdmissionGate: LoopActor {
         for ticket in admission.beginTurn(at: loop.now, isHeld: isBehind) {
             resume(ticket, isAdmitted: true)
         }
+        if admission.waitingCount > Admission.countPerTurn { onQueue() }
         awaitTurn()
     }
 }

@@ -42,7 +42,6 @@ actor BookReader: LoopActor {
     private var hasFailed = false
     /// Whether a shard has not taken its part of that account.
     private var isUnfinished = false
-    private var pace: ClearingPace
     private var isStopped = false
 
     /// Time for an election and a commit.
@@ -62,7 +61,6 @@ actor BookReader: LoopActor {
         self.served = served
         self.onNotice = onNotice
         loop = directory.loop
-        pace = ClearingPace(at: loop.now)
     }
 
     /// Tests wait for a simulated processor, which is reached without TLS.
@@ -320,7 +318,7 @@ actor BookReader: LoopActor {
         while account.last == first.last, account.cursor.wants(file) {
             let start = account.cursor.next.place
             rest = rest.drop { $0.place < start }
-            let next = Array(rest.prefix(pace.batchSize))
+            let next = Array(rest.prefix(view.batchSize))
             let portion = BookPortion(
                 file: file, name: batch.name, last: first.last, start: start,
                 end: rest.dropFirst(next.count).first?.place ?? file.lineCount, entries: next)
@@ -331,9 +329,7 @@ actor BookReader: LoopActor {
             // The shard is busy, or waits for the answer to a refund.
             let isHeldUp = after.cursor.next == account.cursor.next
             account = after
-            let pause = isHeldUp ? .milliseconds(20) : pace.pause(after: next.count, at: loop.now)
-            if pause > .zero { await loop.sleep(for: pause) }
-            if !isHeldUp { movedAt = loop.now }
+            if isHeldUp { await loop.sleep(for: .milliseconds(20)) } else { movedAt = loop.now }
         }
         return true
     }

@@ -20,7 +20,7 @@ struct LateLines {
 
     func book() async {
         guard shard.host.clusterVersion.supports(.processorActs) else { return }
-        let open = await replica.openBreaks()
+        let open = await shard.openBreaks()
         var paired = Set<String>()
         for (name, own) in Dictionary(grouping: open, by: \.source).sorted(by: { $0.key < $1.key })
         {

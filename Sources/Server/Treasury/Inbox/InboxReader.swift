@@ -46,7 +46,6 @@ actor InboxReader: LoopActor {
     /// The shards that have not answered in this round.
     private var silent: Set<Int> = []
     private var retriedAt: MonotonicInstant
-    private var pace: ClearingPace
     private var isStopped = false
 
     /// Time for an election and a commit. The other shards wait meanwhile.
@@ -72,9 +71,8 @@ actor InboxReader: LoopActor {
         loop = reach.loop
         self.served = served
         self.onNotice = onNotice
-        folder = InboxFolder(source)
-        pace = ClearingPace(at: reach.loop.now)
         retriedAt = reach.loop.now
+        folder = InboxFolder(source)
     }
 
     func start() {
@@ -291,7 +289,7 @@ actor InboxReader: LoopActor {
                 if ambiguous.contains(read.row) { mark?.isExact = false }
                 let line = ForeignLine(row: read.row, read.content, mark: mark)
                 feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
-                guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
+                guard let feed = feeds[place], feed.entries.count >= view.batchSize else {
                     continue
                 }
                 feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
@@ -384,12 +382,11 @@ actor InboxReader: LoopActor {
                 return nil
             }
             // The shard is busy, or waits for the answer to a request.
-            let pause =
-                next == start
-                ? .milliseconds(20)
-                : pace.pause(after: feed.entries.count, at: loop.now)
-            if next != start { (start, movedAt) = (next, loop.now) }
-            if pause > .zero { await loop.sleep(for: pause) }
+            if next == start {
+                await loop.sleep(for: .milliseconds(20))
+            } else {
+                (start, movedAt) = (next, loop.now)
+            }
             guard loop.now - movedAt < Self.retryInterval else { return nil }
         } while start < end
         return Feed(label: feed.label, start: start)

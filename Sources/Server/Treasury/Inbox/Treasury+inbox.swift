@@ -32,8 +32,7 @@ extension Treasury {
     /// Ends the breaks of a debit's credit and return. Suspense has both sums, so nothing moves.
     private func pairBreaks(of source: ClearingSource) async {
         var waiting: [String: [ClearingBreak]] = [:]
-        for found in await replica.openBreaks() where found.source == source.name && found.isOfLine
-        {
+        for found in await shard.openBreaks() where found.source == source.name && found.isOfLine {
             guard PaymentID(found.subject) != nil, let sum = found.difference?.minorUnits else {
                 continue
             }

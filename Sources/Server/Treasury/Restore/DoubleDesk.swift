@@ -36,7 +36,7 @@ struct DoubleDesk {
         }
         let limit = shard.options.bounds.page(Self.pageSize)
         while await inLane({ await checkPage(limit: limit) }) {}
-        for found in await replica.openBreaks() where !shard.hasEnded {
+        for found in await shard.openBreaks() where !shard.hasEnded {
             if let line = found.line { await review(found, line) }
             // A second restore may have lost the invoices that tell two renewals apart.
             guard found.isOfTwoCharges, let id = PaymentID(found.subject), let other = found.twin,

@@ -45,7 +45,7 @@ struct EarlyNotices {
     func waiting() async -> [(found: ClearingBreak, line: EarlyLine)] {
         guard !shard.window.all.isEmpty else { return [] }
         var all: [(found: ClearingBreak, line: EarlyLine, turn: [Int64])] = []
-        for found in await replica.openBreaks() {
+        for found in await shard.openBreaks() {
             guard let line = await line(of: found) else { continue }
             var turn = found.id.split(separator: ":").compactMap { Int64($0) }
             // Mapped files have no numbers.
@@ -59,7 +59,7 @@ struct EarlyNotices {
 
     func apply() async {
         guard !shard.window.all.isEmpty else { return }
-        let (all, open) = await (waiting(), replica.openBreaks())
+        let (all, open) = await (waiting(), shard.openBreaks())
         for source in treasury.sources {
             await EarlyRefunds(treasury: treasury, source: source.name).adopt(among: open)
             let own = all.filter { $0.found.source == source.name }

@@ -34,8 +34,6 @@ actor SanctionsScreener: LoopActor {
     private var undecided: Int?
 
     private var pageCount: Int { shard.options.bounds.page(100) }
-    /// Between two merchants: leaves the worker to reads of the store.
-    private static let pause = Duration.milliseconds(5)
     private static let retryPause = Duration.milliseconds(500)
 
     init(_ shard: ShardGateway) {
@@ -194,7 +192,7 @@ actor SanctionsScreener: LoopActor {
                 last = ListPosition(created: account.created.milliseconds, id: account.id.stem.text)
                 let isDone = await inLane { await noteHits(of: account.id, with: nil) }
                 guard isDone == true, source?.listID == list else { return false }
-                await loop.sleep(for: Self.pause)
+                await shard.budget.spend(2, for: WorkParty("sanctions"))
             }
         }
     }

@@ -137,6 +137,7 @@ struct PlanRunner {
             try run.desk.wait("the requests in doubt") { gateway.doubtfulRequestCount == 0 }
         }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        found += try MentionChecks(gateway: gateway).violations()
         world.note("phase: end")
     }
 

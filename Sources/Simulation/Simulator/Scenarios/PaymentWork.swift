@@ -1,13 +1,18 @@
 import Chaos
+import Clearing
 import Cluster
 import Environment
 import MerchantAPI
 import Node
+import Payments
 import Primitives
 import StateStore
+import Telemetry
 import Topology
+import Treasury
 
-/// Counts the work of a payment on three nodes and their acquirer, without HTTP and TLS.
+/// Counts the work of a payment, a retrieve or a renewal on three nodes and their acquirer, without
+/// HTTP and TLS.
 ///
 /// The counts must not move with the order of the world's steps, which any change of the code
 /// shuffles. So nothing is slow by chance, payments come at a fixed pace, the roles of the nodes
@@ -18,6 +23,10 @@ package final class PaymentWork {
         case plain
         /// With `LiveFeatures`.
         case live
+        /// Of a plain payment.
+        case retrieve
+        /// From the end of a trial to its paid invoice.
+        case renewal
     }
 
     /// Over all nodes.
@@ -28,6 +37,14 @@ package final class PaymentWork {
         var peerBytes = 0
         var frames = 0
         var syncs = 0
+
+        static func - (after: Totals, before: Totals) -> Totals {
+            Totals(
+                allocations: after.allocations - before.allocations, rows: after.rows - before.rows,
+                entryBytes: after.entryBytes - before.entryBytes,
+                peerBytes: after.peerBytes - before.peerBytes, frames: after.frames - before.frames,
+                syncs: after.syncs - before.syncs)
+        }
     }
 
     /// A load, and the delayed work behind it. Twice the longest period of regular messages.
@@ -36,6 +53,7 @@ package final class PaymentWork {
     private static let alone = (count: 200, pause: Duration.milliseconds(50))
     /// The shard works in batches.
     private static let busy = (count: 1000, pause: Duration.microseconds(500))
+    private static let renewalCount = 200
 
     private let gateway: GatewayWorld
     private let live: LiveFeatures?
@@ -44,6 +62,8 @@ package final class PaymentWork {
     private var sentCount = 0
     private var paidCount = 0
     private var lastAnswer: APIResponse?
+    /// The payment that requests ask for, in the place of new ones.
+    private var retrieved: String?
 
     /// The counts for one payment, by their names.
     ///
@@ -56,7 +76,7 @@ package final class PaymentWork {
         parameters.workLatency = LatencyModel(microseconds: 300...400)
         parameters.oddSegmentOneIn = 1 << 32
         return try World.simulate(seed: seed, parameters: parameters) { world in
-            try PaymentWork(world, path, allocationCount).count()
+            try PaymentWork(world, path, allocationCount).count(path)
         }
     }
 
@@ -74,7 +94,7 @@ package final class PaymentWork {
         live = path == .live ? LiveFeatures(gateway) : nil
     }
 
-    private func count() throws -> [String: Double] {
+    private func count(_ path: Path) throws -> [String: Double] {
         gateway.start()
         try SimulatedOperator(gateway: gateway).wait("the start") {
             try gateway.becomesReady(within: .seconds(30))
@@ -85,6 +105,8 @@ package final class PaymentWork {
         // Loads the merchant, and lets buffers grow.
         _ = try work(of: Self.busy.count / 4, every: Self.busy.pause)
         let idle = try work(of: 0, every: .zero)
+        if path == .renewal { return try countRenewals(beside: idle) }
+        if path == .retrieve { retrieved = JSONText(lastAnswer?.body ?? [])?["id"]?.text }
         let alone = try work(of: Self.alone.count, every: Self.alone.pause)
         let busy = try work(of: Self.busy.count, every: Self.busy.pause)
         try live?.verify(paymentCount: paidCount)
@@ -94,11 +116,14 @@ package final class PaymentWork {
         func ofBusy(_ count: (Totals) -> Int) -> Double {
             Double(count(busy) - count(idle)) / Double(Self.busy.count)
         }
-        return [
-            "allocations": ofBusy(\.allocations), "rows": ofBusy(\.rows),
-            "entry_bytes": ofBusy(\.entryBytes), "peer_bytes": ofBusy(\.peerBytes),
-            "frames": ofAlone(\.frames), "syncs": ofAlone(\.syncs),
+        var counts = [
+            "allocations": ofBusy(\.allocations), "peer_bytes": ofBusy(\.peerBytes),
+            "frames": ofAlone(\.frames),
         ]
+        guard path != .retrieve else { return counts }
+        (counts["rows"], counts["entry_bytes"]) = (ofBusy(\.rows), ofBusy(\.entryBytes))
+        counts["syncs"] = ofAlone(\.syncs)
+        return counts
     }
 
     /// Runs one window, at whose start the payments go to the nodes in turn.
@@ -122,15 +147,55 @@ package final class PaymentWork {
                 "\(paidCount) of \(sentCount) payments were made, and the last answer is "
                     + String(decoding: body, as: UTF8.self), elapsed: world.elapsed)
         }
-        return Totals(
-            allocations: after.allocations - before.allocations, rows: after.rows - before.rows,
-            entryBytes: after.entryBytes - before.entryBytes,
-            peerBytes: after.peerBytes - before.peerBytes, frames: after.frames - before.frames,
-            syncs: after.syncs - before.syncs)
+        return after - before
+    }
+
+    /// The counts that do not depend on how the renewals fall into batches.
+    private func countRenewals(beside idle: Totals) throws -> [String: Double] {
+        let desk = SimulatedOperator(gateway: gateway)
+        let shop = MailShop(merchant: gateway.merchant, client: ShopClient(gateway), desk: desk)
+        let price = try shop.create(
+            "/v1/prices",
+            "currency=usd&unit_amount=900&recurring[interval]=month&product_data[name]=News")
+        for _ in 0..<Self.renewalCount {
+            let customer = try shop.create(
+                "/v1/customers",
+                "payment_method=pm_card_visa&invoice_settings[default_payment_method]=pm_card_visa")
+            _ = try shop.create(
+                "/v1/subscriptions",
+                "customer=\(customer)&items[0][price]=\(price)&trial_period_days=1")
+        }
+        func paidCount() -> Int64 {
+            gateway.nodes.compactMap {
+                $0.running?.metrics.value("sunny_invoice_events_total", "paid")
+            }.reduce(0, +)
+        }
+        try world.run(for: Self.window)
+        try separateRoles()
+        let (before, earlierCount) = (try totals(), paidCount())
+        // An invoice is a draft for an hour.
+        for hours: Int64 in [24, 26] {
+            desk.begin { _ = try await MoneyOperations($0).ask(.setClock(lead: hours * 3_600_000)) }
+            try world.run(for: Self.window)
+        }
+        let work = try totals() - before - idle - idle
+        guard paidCount() - earlierCount == Self.renewalCount else {
+            throw WorldFailure.violated(
+                "\(paidCount() - earlierCount) renewals are paid", elapsed: world.elapsed)
+        }
+        return [
+            "allocations": work.allocations, "rows": work.rows, "entry_bytes": work.entryBytes,
+            "peer_bytes": work.peerBytes,
+        ].mapValues { Double($0) / Double(Self.renewalCount) }
     }
 
     private func nextMessage() -> ClientMessage {
         sentCount += 1
+        if let retrieved {
+            return ClientMessage(
+                method: "GET", path: "/v1/payment_intents/\(retrieved)", query: "",
+                headers: [("authorization", "Bearer \(gateway.secretKey)")], body: "")
+        }
         let plain = "amount=1000&currency=usd&payment_method=pm_card_visa&confirm=true"
         return ClientMessage(
             method: "POST", path: "/v1/payment_intents", query: "",

@@ -130,12 +130,7 @@ struct PaymentsBenchCommand: ParsableCommand {
     }
 
     func run() throws {
-        if let binary, ChildProcess.run(binary, ["version"])?.output.hasPrefix("sunny ") != true {
-            throw CommandFailure(
-                .usage, "this is no build of sunny", at: binary,
-                remedy: "name a sunny executable, or omit the option"
-            )
-        }
+        try SunnyCluster.check(binary: binary)
         // Before the measurements, which a wrong path would waste.
         let isPlotNew: Bool = !Files.exists(plot)
         let plotFile: Int32? = parts.contains(.ramp) || parts.contains(.mix) ? try openPlot() : nil

@@ -102,6 +102,15 @@ final class SunnyCluster {
         if !keepsFiles { Files.remove(folder.path) }
     }
 
+    /// Refuses a `--binary` that is another program.
+    static func check(binary: String?) throws(CommandFailure) {
+        if let binary, ChildProcess.run(binary, ["version"])?.output.hasPrefix("sunny ") != true {
+            throw CommandFailure(
+                .usage, "this is no build of sunny", at: binary,
+                remedy: "name a sunny executable, or omit the option")
+        }
+    }
+
     // MARK: Processes
 
     var nodes: Range<Int> { settings.nodes.indices }

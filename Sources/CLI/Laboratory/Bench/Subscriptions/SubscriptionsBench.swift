@@ -66,8 +66,8 @@ struct SubscriptionsBench {
         try shop.subscribe(count, perCustomer: 1, trialEnd: start)
         if sink != nil { try seller.sendReceipts() }
         ProcessUse(cluster.pids).waitUntilQuiet()
-        _ = LoadGenerator.run(payments, for: .seconds(seconds / 3))
-        let result = LoadGenerator.run(payments, for: .seconds(seconds))
+        _ = Self.run(payments, for: seconds / 3)
+        let result = Self.run(payments, for: seconds)
         let alone = report("payments alone", Int64(seconds), result)
         let begun = try night(
             "until all periods have begun", .seconds(start - lead - Int(time(nil)) + 5), "created",
@@ -103,7 +103,7 @@ struct SubscriptionsBench {
     ) throws -> Payments {
         var (result, progress) = (LoadResult(), (count: 0, at: begun))
         while progress.count < count {
-            result.add(LoadGenerator.run(payments, for: .seconds(Self.sliceSeconds)))
+            result.add(Self.run(payments, for: Self.sliceSeconds))
             if case let now = done(), now > progress.count { progress = (now, .now) }
             guard .now - progress.at < .seconds(Self.stallSeconds) else {
                 throw CommandFailure(
@@ -112,6 +112,14 @@ struct SubscriptionsBench {
             }
         }
         return report(name, (progress.at - begun).components.seconds, result)
+    }
+
+    private static func run(_ payments: LoadTraffic, for seconds: Double) -> LoadResult {
+        guard payments.perSecond != 0 else {
+            usleep(UInt32(seconds * 1e6))
+            return LoadResult()
+        }
+        return LoadGenerator.run(payments, for: .seconds(seconds))
     }
 
     private func report(_ name: String, _ seconds: Int64, _ result: LoadResult) -> Payments {

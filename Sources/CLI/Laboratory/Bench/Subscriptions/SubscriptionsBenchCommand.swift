@@ -25,7 +25,7 @@ struct SubscriptionsBenchCommand: ParsableCommand {
     @Option(help: "The number of nodes: 1, 3 or 5.")
     var nodes = 3
 
-    @Option(help: "The other merchant's payments a second.")
+    @Option(help: "The other merchant's payments a second; 0 for an idle cluster.")
     var rate = 100
 
     @Option(help: "The length of each measurement without renewals.")
@@ -36,6 +36,9 @@ struct SubscriptionsBenchCommand: ParsableCommand {
 
     @Flag(help: "Each renewal mails a receipt, to an SMTP server in this process.")
     var mail = false
+
+    @Option(help: "Another build of sunny, to run as nodes and acquirers.", completion: .file())
+    var binary: String?
 
     @OptionGroup var place: BenchFolderOption
     @OptionGroup var output: OutputOption
@@ -48,10 +51,11 @@ struct SubscriptionsBenchCommand: ParsableCommand {
         guard [renewals, waiting].allSatisfy((0...10_000_000).contains) else {
             throw ValidationError("--renewals and --waiting take 0 to 10000000")
         }
-        guard (1...10_000).contains(rate) else { throw ValidationError("--rate takes 1 to 10000") }
+        guard (0...10_000).contains(rate) else { throw ValidationError("--rate takes 0 to 10000") }
     }
 
     func run() throws {
+        try SunnyCluster.check(binary: binary)
         try BenchCleanup.around { cleanup in
             let temporary = environmentValue("TMPDIR") ?? "/tmp"
             let folder = place.dir ?? "\(temporary)/sunny-bench-\(getpid())"
@@ -59,7 +63,7 @@ struct SubscriptionsBenchCommand: ParsableCommand {
             let sink = mail ? try MailSink() : nil
             func bench(_ name: String) throws -> SubscriptionsBench {
                 let cluster = try SunnyCluster(
-                    Program.sunny, nodeCount: nodes, shardCount: 1, processor: nil,
+                    binary ?? Program.sunny, nodeCount: nodes, shardCount: 1, processor: nil,
                     mailRelay: sink?.url, usesHsm: false,
                     in: "\(folder)/\(name)", keepsFiles: place.dir != nil, cleanup)
                 return SubscriptionsBench(

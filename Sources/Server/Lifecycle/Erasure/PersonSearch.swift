@@ -1,0 +1,80 @@
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import Records
+import StateStore
+
+/// Reads the rows that may be in an erasure's scope. Loop only.
+///
+/// The index of mentions leads to the lasting ones. Copies in events, stored answers and mails are
+/// searched one by one, as they expire. Until the index is complete, so are all others.
+struct PersonSearch {
+    let shard: ShardGateway
+    let owner: MerchantMode
+    private var replica: Replica<GatewayMachine> { shard.replica }
+
+    /// Rows of one read, for which payments may wait.
+    private static let pageCount = 256
+
+    /// Nil when the term ends before.
+    func findings(in scope: ErasureScope) async -> ErasureScope.Findings? {
+        var (findings, named) = (ErasureScope.Findings(), [AggregateKind: [AggregateKey]]?.none)
+        if let index = await MentionSearch(shard) {
+            named = await Dictionary(grouping: keys(in: scope, by: index), by: \.kind)
+        }
+        for kind in ErasureScope.kinds {
+            if let named, !Mentions.unindexedKinds.contains(kind) {
+                let keys = (named[kind] ?? []).sorted { $0.name < $1.name }
+                for part in keys.chunks(of: shard.options.bounds.page(Self.pageCount)) {
+                    let found = await replica.read(part) { rows in
+                        scope.search(part.filter { rows[$0] != nil }, part.compactMap { rows[$0] })
+                    }
+                    guard let found, !shard.hasEnded else { return nil }
+                    findings.add(found)
+                    await spend(rowCount: part.count)
+                }
+                continue
+            }
+            var portions = replica.keyedPortions(kind) { ($0.count, scope.search($0, $1)) }
+            while !shard.hasEnded, let (count, found) = await portions.next() {
+                findings.add(found)
+                await spend(rowCount: count)
+            }
+        }
+        return shard.hasEnded ? nil : findings
+    }
+
+    private func spend(rowCount: Int) async {
+        await shard.spend(WorkBudget.steps(forRows: rowCount), for: owner)
+    }
+
+    private func keys(in scope: ErasureScope, by index: MentionSearch) async -> Set<AggregateKey> {
+        let (group, customers) = (shard.group, scope.customers.sorted())
+        var keys = Set(await index.objects(naming: customers.map(\.stem)))
+        for customer in customers {
+            keys.formUnion(await index.rows(of: customer, owner))
+            var cursor: ListCursor?
+            repeat {
+                let page = await index.payments(
+                    of: customer, owner, at: cursor, limit: Self.pageCount)
+                keys.formUnion(page.keys)
+                cursor = page.next
+            } while cursor != nil && !shard.hasEnded
+        }
+        // A stem does not tell its kind. Those that the customers have led to are known.
+        let known = Set(keys.filter { $0.kind != .method }.map(\.name))
+        let others = scope.objects.filter { !known.contains(AggregateName($0)) }
+        for kind in ErasureScope.kinds where !Mentions.unindexedKinds.contains(kind) {
+            keys.formUnion(
+                others.map { AggregateKey(group: group, kind: kind, name: AggregateName($0)) })
+        }
+        for part in scope.objects.sorted().chunks(of: Self.pageCount) {
+            keys.formUnion(await index.objects(naming: part))
+        }
+        for time in Set(others.map(MentionSearch.time)).sorted() {
+            keys.formUnion(await index.payments(ofTimes: [time]))
+        }
+        return keys.union(scope.files.map { .record(RecordID(.file, $0.stem), in: group) })
+    }
+}
