@@ -79,7 +79,9 @@ package actor JurisdictionLedger: NodePart {
             createdThrough: days.upperBound.start.seconds - 1)
         let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
         let reply = await router.ask(.transactions(page), by: asker, deadline: deadline)
-        await cluster.budget.spend(WorkBudget.steps(forRows: page.limit), for: WorkParty(owner))
+        await cluster.budget.spend(
+            WorkBudget.steps(forRows: page.limit), for: WorkParty(owner),
+            until: loop.now + .seconds(1))
         guard case .success(let (found, hasMore)?) = reply, !(hasMore && found.isEmpty)
         else { return nil }
         return (found, hasMore)

@@ -54,6 +54,8 @@ package actor CardFileService: AnsweringService {
             }
             return .stored(outcomes)
         case .page(let owner, let run, let part, let last):
+            // Ahead of the checks, as an approval may end during the wait.
+            await shard.spend(ExportPages.stepCount, for: owner, until: shard.halfway(to: deadline))
             guard let approvers = await side(of: owner).approval?.approvers(of: run) else {
                 throw .refused(.notApproved)
             }
@@ -66,7 +68,6 @@ package actor CardFileService: AnsweringService {
             {
                 throw shard.hasEnded ? .retry : .refused(.archiveIsAway)
             }
-            await shard.spend(ExportPages.stepCount, for: owner, until: shard.halfway(to: deadline))
             guard
                 let page = await ExportPages(shard: shard, owner: owner).page(of: part, after: last)
             else { throw .retry }

@@ -98,7 +98,8 @@ actor MailCourier: LoopActor {
         } else {
             postpone(item, for: Self.mailPauses.lowerBound)
         }
-        await shard.spend(1, for: item.owner)
+        // The queue has the merchants' turns, and a mail for a sign-in may need this place.
+        await shard.budget.spend(1, for: WorkParty("mail"), until: loop.now + .seconds(1))
         inFlightCount -= 1
         advance()
     }

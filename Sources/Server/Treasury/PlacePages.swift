@@ -1,4 +1,5 @@
 import Cluster
+import Environment
 import Gateway
 import Payments
 import Primitives
@@ -14,6 +15,8 @@ struct PlacePages {
     /// The lists that are left, the present one last.
     private var lists: [String] = []
     private var cursor: ListCursor?
+    /// Payouts are chores of the same round, so all pages together wait only so long.
+    private let waitEnd: MonotonicInstant
 
     /// Each of them has its payment read.
     private static let pageCount = 128
@@ -23,6 +26,7 @@ struct PlacePages {
         in shard: ShardGateway
     ) async {
         (self.shard, self.kind, period) = (shard, kind, (first, last))
+        waitEnd = shard.loop.now + .seconds(5)
         guard first <= last else { return }
         // Each merchant with a refund or a dispute has had its event.
         var feeds = shard.replica.keyedPortions(.feed) { keys, _ in keys.map(\.id) }
@@ -50,7 +54,7 @@ struct PlacePages {
             cursor = nil
         }
         let stepCount = WorkBudget.steps(forRows: places.count)
-        await shard.budget.spend(stepCount, for: WorkParty("deadlines"))
+        await shard.budget.spend(stepCount, for: WorkParty("deadlines"), until: waitEnd)
         return places
     }
 }

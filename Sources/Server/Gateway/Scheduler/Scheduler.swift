@@ -40,6 +40,8 @@ package actor Scheduler: ShardService {
     private static let firstDelay = Duration.seconds(1)
     /// The longest wait for a pass or for the chores: less than an interval.
     private static let patience = Duration.seconds(24)
+    /// The longest wait for the budget of a timer that ends a hold or an unknown outcome.
+    private static let holdWait = Duration.seconds(2)
 
     package init(_ shard: ShardGateway) {
         self.shard = shard
@@ -203,7 +205,9 @@ package actor Scheduler: ShardService {
         let object = item.object
         // Billing's steps write many rows.
         let isBilling = object.kind == .invoice || object.kind == .subscription
-        await shard.budget.spend(isBilling ? 2 : 1, for: object.party)
+        let endsHold = object.kind == nil || object.kind == .setupIntent
+        await shard.budget.spend(
+            isBilling ? 2 : 1, for: object.party, until: endsHold ? loop.now + Self.holdWait : nil)
         if !shard.hasEnded, host.clusterTime.isKnown, await !isPaused(object),
             let mark = shard.work.beginUnlessHeld(.timer(object.kind, object.stem, object.owner))
         {

@@ -148,6 +148,9 @@ package actor ReportService: ShardService {
                 await loop.sleep(for: .milliseconds(100))
                 continue
             }
+            guard let owner = await stored(id)?.owner else { return }
+            // Outside the turn, which other merchants' runs wait for.
+            await shard.spend(WorkBudget.steps(forRows: ReportWalk.pageCount), for: owner)
             await beginTurn()
             defer { turns.leave() }
             guard var run = await stored(id), await step(&run, &draft) else { return }
@@ -167,7 +170,6 @@ package actor ReportService: ShardService {
         if run.pieceCount > 0 {
             let numbers = (0..<run.pieceCount).suffix(Self.removedCountMax)
             let rows = numbers.map { MoneyRow.piece(run.file, $0, []) }
-            await shard.spend(1, for: run.owner)
             return await commit(
                 run.with(run.state, pieceCount: numbers.lowerBound), rows, over: &run)
         }
@@ -202,7 +204,6 @@ package actor ReportService: ShardService {
             let now = shard.clock.now(isLive: run.owner.isLive)
             return await commit(run.with(.succeeded(at: now, byteCount: byteCount)), over: &run)
         }
-        await shard.spend(WorkBudget.steps(forRows: ReportWalk.pageCount), for: run.owner)
         return true
     }
 

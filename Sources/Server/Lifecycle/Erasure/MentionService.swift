@@ -41,9 +41,10 @@ package actor MentionService: ShardService {
                 for first in stride(from: 0, to: rows.count, by: count) {
                     let batch = Array(rows[first...].prefix(count))
                     guard await shard.proposeCertainly([.opaque(batch)]) else { return }
-                    await shard.budget.spend(batch.count / 16, for: party)
                 }
-                await shard.budget.spend(WorkBudget.steps(forRows: readCount), for: party)
+                // Not between the reading and its entries: retention may remove these objects.
+                let stepCount = WorkBudget.steps(forRows: readCount + 4 * rows.count)
+                await shard.budget.spend(stepCount, for: party)
             }
         }
         _ = await shard.proposeCertainly([.mentions(.complete)])

@@ -19,34 +19,48 @@ struct PersonSearch {
 
     /// Nil when the term ends before.
     func findings(in scope: ErasureScope) async -> ErasureScope.Findings? {
-        var (findings, named) = (ErasureScope.Findings(), [AggregateKind: [AggregateKey]]?.none)
-        if let index = await MentionSearch(shard) {
-            named = await Dictionary(grouping: keys(in: scope, by: index), by: \.kind)
-        }
+        let index = await MentionSearch(shard)
+        var found: [AggregateKind: ErasureScope.Findings] = [:]
+        // The long part comes first, so that what is found to be in use is recent.
+        for kind in Mentions.unindexedKinds { found[kind] = await scan(kind, scope) }
+        var named: [AggregateKind: [AggregateKey]]?
+        if let index { named = await Dictionary(grouping: keys(in: scope, by: index), by: \.kind) }
+        var findings = ErasureScope.Findings()
         for kind in ErasureScope.kinds {
-            if let named, !Mentions.unindexedKinds.contains(kind) {
-                let keys = (named[kind] ?? []).sorted { $0.name < $1.name }
-                for part in keys.chunks(of: shard.options.bounds.page(Self.pageCount)) {
-                    let found = await replica.read(part) { rows in
-                        scope.search(part.filter { rows[$0] != nil }, part.compactMap { rows[$0] })
-                    }
-                    guard let found, !shard.hasEnded else { return nil }
-                    findings.add(found)
-                    await spend(rowCount: part.count)
-                }
-                continue
-            }
-            var portions = replica.keyedPortions(kind) { ($0.count, scope.search($0, $1)) }
-            while !shard.hasEnded, let (count, found) = await portions.next() {
-                findings.add(found)
-                await spend(rowCount: count)
+            if let scanned = found[kind] {
+                findings.add(scanned)
+            } else if let named {
+                guard let own = await read(named[kind] ?? [], scope) else { return nil }
+                findings.add(own)
+            } else {
+                findings.add(await scan(kind, scope))
             }
         }
         return shard.hasEnded ? nil : findings
     }
 
-    private func spend(rowCount: Int) async {
-        await shard.spend(WorkBudget.steps(forRows: rowCount), for: owner)
+    private func scan(_ kind: AggregateKind, _ scope: ErasureScope) async -> ErasureScope.Findings {
+        var findings = ErasureScope.Findings()
+        var portions = replica.keyedPortions(kind) { ($0.count, scope.search($0, $1)) }
+        while !shard.hasEnded, let (count, found) = await portions.next() {
+            findings.add(found)
+            await shard.spend(WorkBudget.steps(forRows: count), for: owner)
+        }
+        return findings
+    }
+
+    private func read(_ keys: [AggregateKey], _ scope: ErasureScope) async -> ErasureScope.Findings?
+    {
+        var findings = ErasureScope.Findings()
+        let count = shard.options.bounds.page(Self.pageCount)
+        for part in keys.sorted(by: { $0.name < $1.name }).chunks(of: count) {
+            let found = await replica.read(part) { rows in
+                scope.search(part.filter { rows[$0] != nil }, part.compactMap { rows[$0] })
+            }
+            guard let found else { return nil }
+            findings.add(found)
+        }
+        return findings
     }
 
     private func keys(in scope: ErasureScope, by index: MentionSearch) async -> Set<AggregateKey> {

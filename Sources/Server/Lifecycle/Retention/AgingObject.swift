@@ -41,7 +41,7 @@ package struct AgingObject: Sendable {
     package var outlastsPeriods = false
     /// The date of an invoice, a credit note or a copy, from which the period of `invoices` runs.
     var issued: Timestamp?
-    /// A user that the index of mentions lacks: an invoice's subscription.
+    /// A user that the index of mentions lacks: an invoice's subscription, an alias's customer.
     var partner: RecordID?
     var lane = Lane.treasury
     var mailbox: PaymentID?
@@ -146,6 +146,7 @@ package struct AgingObject: Sendable {
         case .invoice(let invoice):
             if invoice.number != nil { issued = invoice.finalization?.at }
             partner = invoice.subscription.map { RecordID(.subscription, $0.stem) }
+        case .alias(let alias): partner = RecordID(.customer, alias.stem)
         case .creditNote(let note): issued = note.created
         case .keptDocument(let copy):
             issued = copy.issued

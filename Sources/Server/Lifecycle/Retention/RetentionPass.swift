@@ -213,7 +213,9 @@ actor RetentionPass: LoopActor {
             let object = await completed(found)
             rowCount += await markUsers(of: object)
             let verdict = judge.verdict(on: object)
-            next = min(next, verdict == .keep ? judge.nextLook(at: object) : AgeMap.always)
+            // Also by the row alone, as a closed merchant may be opened again.
+            let look = min(judge.nextLook(at: found), judge.nextLook(at: object))
+            next = min(next, verdict == .keep ? look : AgeMap.always)
             guard verdict != .keep, await !hasParent(object) else { continue }
             if isPreview || verdict == .open || verdict == .held {
                 count(verdict)

@@ -37,7 +37,9 @@ struct UserSearch {
         for (place, anchor) in object.anchors.enumerated() {
             guard isOpen(), searched.insert(anchor).inserted else { continue }
             let kind = object.key.kind
-            if kind == .customer || kind == .method && place > 0 {
+            // A handover has its customer's stem.
+            if [.customer, AggregateKind(.handover)].contains(kind) || kind == .method && place > 0
+            {
                 let (customer, owner) = (CustomerID(stem: anchor), object.owner)
                 var (cursor, limit) = (ListCursor?.none, Self.pageCounts.first)
                 repeat {

@@ -30,6 +30,7 @@ actor Resealer: LoopActor {
     /// The merchants' shards at the start of that count.
     private var reportedShardCount = 0
     private var counted = Residue()
+    private var resealedCount = 0
     /// Shards without outdated rows, with the generation of their state then.
     private var cleanStates: [GroupID: UInt64] = [:]
 
@@ -104,8 +105,10 @@ actor Resealer: LoopActor {
                 }
             }
             (reported, reportedShardCount) = ((goal, counted), shardCount)
-            let pause = counted.rows > 0 ? .zero : min(loop.now - begun, Self.pauses.upperBound)
+            let (time, before) = (loop.now - begun, resealedCount)
             for host in hosts where goal == self.goal { await reseal(host) }
+            // Without any progress here, waiting costs a fifth of a thread at most.
+            let pause = resealedCount > before ? .zero : min(time * 4, Self.pauses.upperBound)
             await loop.sleep(for: max(pause, Self.pauses.lowerBound))
         }
     }
@@ -146,6 +149,7 @@ actor Resealer: LoopActor {
 
     /// Only a count may report zero.
     private func noteProgress(_ kind: WritableKeyPath<Residue, Int>, _ count: Int) {
+        resealedCount += count
         guard count > 0, let rest = reported?.residue[keyPath: kind] else { return }
         reported?.residue[keyPath: kind] = max(1, rest - count)
     }

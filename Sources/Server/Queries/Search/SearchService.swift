@@ -196,8 +196,7 @@ package actor SearchService: SearchRole {
         }
         guard let blocks else { return false }
         indexed[list]?.index.finish(with: blocks)
-        let party = WorkParty(list.owner, isLive: !list.owner.hasSuffix(":test"))
-        await budget.spend(WorkBudget.steps(forRows: Self.readLimit), for: party)
+        await budget.spend(1 + blocks.count / 2, for: WorkParty("search"))
         return true
     }
 
