@@ -54,7 +54,7 @@ allocations: ## Count the allocations of a payment, and name their sources.
 bandwidth: browser ## Measure a list's sizes, and payments at 50 kbit/s with loss.
 books: ## Measure the time and memory of a trial balance and a journal.
 card-ranges: ## Measure a pack of three million card ranges.
-cards: ## Measure the import and the export of a million cards, beside payments.
+cards: ## Measure the import, export and re-encryption of a million cards, beside payments.
 console: browser ## Measure the first view and a live view of a merchant.
 due: ## Measure 100,000 records that are due at one moment, beside payments.
 edge: browser ## Measure a first payment from 150 ms away, with and without an edge.

@@ -1,8 +1,9 @@
-"""Measures the import of a card file and its export, beside the same merchant's payments.
+"""Measures a card file's import, its export and a key rotation, beside the merchant's payments.
 
     make bench-cards ARGS="--cards 1000000 --nodes 3"
 
-Each card has a customer of its own. Ids begin with their time, as Stripe's do.
+Each card has a customer of its own, and so four rows with their aliases.
+Ids begin with their time, as Stripe's do.
 """
 
 import argparse
@@ -71,6 +72,10 @@ async def play(shop: Shop, gpg: Gpg, options: argparse.Namespace) -> None:
     assert report["created"] == count, report
     await timed("export", shop, *shop.exporting(receiver))
     assert gpg.run("--decrypt", shop.folder / "out/cards.csv.gpg").count(b"\n") == count + 1
+    words = ["vault", "rotate", "--timeout", f"{WAIT_SECONDS_MAX}s", "--dir", demo.folder]
+    rotation = asyncio.ensure_future(asyncio.to_thread(run, *words, timeout=WAIT_SECONDS_MAX))
+    await measure("rotation", demo, [shop.key], rotation)
+    assert rotation.result().returncode == 0, rotation.result().stderr
 
 
 def main() -> None:
