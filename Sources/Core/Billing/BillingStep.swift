@@ -129,6 +129,8 @@ public struct BillingContext: Sendable {
     public var vatRates: VATRates? = .shipped
     /// The rows that were loaded, also deleted ones; nil for one that does not exist.
     public var rows: [BillingNeed: MerchantRecord?] = [:]
+    /// Gives a row that needs no loading, and so saves a round.
+    public var resident: @Sendable (BillingNeed) -> MerchantRecord?? = { _ in nil }
     /// As `Payment.amountReturned`.
     public var returned: [PaymentID: Int64] = [:]
     public var creditBasis = CreditBasis()

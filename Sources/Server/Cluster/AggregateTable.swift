@@ -170,10 +170,9 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     ) -> [AggregateKey: Aggregate] {
         var found: [AggregateKey: Aggregate] = [:]
         for list in [places.dirty, places.writing] {
-            for place in list {
-                let key = places.key(at: place)
-                if key.kind == kind, let aggregate = aggregate(at: place), matches(aggregate) {
-                    found[key] = aggregate
+            for place in list where places.kind(at: place) == kind {
+                if let aggregate = aggregate(at: place), matches(aggregate) {
+                    found[places.key(at: place)] = aggregate
                 }
             }
         }
@@ -182,7 +181,8 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// Their keys, and those of removed ones.
     func unwrittenKeys(_ kind: AggregateKind) -> [AggregateKey] {
-        [places.dirty, places.writing].joined().map(places.key).filter { $0.kind == kind }
+        [places.dirty, places.writing].joined().filter { places.kind(at: $0) == kind }
+            .map(places.key)
     }
 
     /// A checksum for each aggregate that was changed since the last call, in its newest state.

@@ -69,6 +69,7 @@ struct PlaceTable: Sendable {
     }
 
     func key(at place: Int) -> AggregateKey { marks[place].key }
+    func kind(at place: Int) -> AggregateKind { marks[place].key.kind }
 
     /// The place of a key. A new one gets a free place, or the next one.
     @usableFromInline

@@ -41,13 +41,19 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         host.onLoop { _ in table.aggregates.knows(key) ? table.aggregates[key] : nil }
     }
 
+    /// The same as `fetch` for an aggregate that is in memory; nil outside for others. Loop only.
+    @inlinable
+    public func resident(_ key: AggregateKey) -> Machine.Aggregate?? {
+        host.loop.checkIsolated()
+        return table.aggregates.use(key)
+    }
+
     /// Loads one aggregate and returns it. Loop only.
     @inlinable
     public func fetch(_ key: AggregateKey) async -> Machine.Aggregate? {
         // Between the load and the look it can only be evicted if very many others were loaded.
         while true {
-            host.loop.checkIsolated()
-            if let found = table.aggregates.use(key) { return found }
+            if let found = resident(key) { return found }
             await prefetch([key])
         }
     }

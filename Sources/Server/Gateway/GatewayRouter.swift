@@ -244,7 +244,8 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     public func perform(_ request: MerchantRequest) async -> CommandReply {
         let shard = shards.shard(of: request.merchant.stem.slot)
         let begun = node.onLoop { $0.canaryMeter.isCounting } ? loop.now : nil
-        node.budget.noteCaller()
+        // An operator's order leaves an audit line, and must not slow down the work that it begins.
+        if request.merchant != .operators { node.budget.noteCaller() }
         let reply: CommandReply
         switch await shard.forward(request) {
         case .reply(let given): reply = given

@@ -7,6 +7,7 @@ package import Payments
 import Primitives
 package import Records
 import StateStore
+import Synchronization
 import Vault
 
 /// Gives the billing engine the rows that it asks for, and turns its decisions into facts. Loop
@@ -26,6 +27,11 @@ package struct BillingDesk: Sendable {
         let result: Result<BillingDecision, BillingRefusal>
         /// Those in which the result holds, and can be committed.
         let lanes: [Lane]
+    }
+
+    /// The records that the engine has got, in all its rounds.
+    private final class Reads: Sendable {
+        let rows = Mutex<[MerchantRecord]>([])
     }
 
     /// - Parameter seed: the source of a command's new ids.
@@ -94,12 +100,19 @@ package struct BillingDesk: Sendable {
             profile: account?.settings.profile ?? MerchantProfile())
         context.restored = shard.window.newest(isLive: owner.isLive)?.firstEnd
         context.clusterVersion = shard.host.clusterVersion
-        var rows: [MerchantRecord] = []
+        let reads = Reads()
+        context.resident = { need in
+            // The tax settings come with rates, which may have to be loaded.
+            guard need != .taxSettings, let key = key(of: need),
+                let found = shard.replica.resident(key)
+            else { return nil }
+            return .some(row(at: key, stored: found, reads))
+        }
         while true {
             let needs: [BillingNeed]
-            do { return (.success(try engine(context)), rows) } catch {
+            do { return (.success(try engine(context)), reads.rows.withLock { $0 }) } catch {
                 switch error {
-                case .refused(let refusal): return (.failure(refusal), rows)
+                case .refused(let refusal): return (.failure(refusal), reads.rows.withLock { $0 })
                 case .needs(let named): needs = named.filter { context.rows[$0] == nil }
                 }
             }
@@ -112,13 +125,19 @@ package struct BillingDesk: Sendable {
                     await answer(need, in: &context)
                     continue
                 }
-                var row = given.first { AggregateKey.record($0, in: shard.group) == key }
-                if row == nil { row = await shard.replica.fetch(key)?.record }
-                if row?.owner != owner { row = nil }
-                context.rows.updateValue(row, forKey: need)
-                if let row { rows.append(row) }
+                let stored = await shard.replica.fetch(key)
+                context.rows.updateValue(row(at: key, stored: stored, reads), forKey: need)
             }
         }
+    }
+
+    private func row(at key: AggregateKey, stored: GatewayAggregate?, _ reads: Reads)
+        -> MerchantRecord?
+    {
+        let newer = given.first { AggregateKey.record($0, in: shard.group) == key }
+        guard let row = newer ?? stored?.record, row.owner == owner else { return nil }
+        reads.rows.withLock { $0.append(row) }
+        return row
     }
 
     /// Meets a need that has no row.

@@ -3,12 +3,11 @@ import Simulator
 import Testing
 
 @Suite struct HistoryScenarioTests {
-    @Test("an idle day and an erasure read no more rows at ten times the history")
+    @Test("an idle day and an erasure read no more rows at ten times the history", .tags(.long))
     func reads() throws {
         let small = try HistoryScenario.reads(seed: 1, customerCount: 30)
         let large = try HistoryScenario.reads(seed: 1, customerCount: 300)
-        print("rows that are read: \(small), and \(large)")
-        #expect(large.storedCount > 7 * small.storedCount)
+        #expect(large.firstDays > 3 * small.firstDays, "the count sees a scan")
         #expect(small.idleDay > 0 && small.erasure > 0)
         #expect(large.idleDay * 5 <= small.idleDay * 6)
         #expect(large.erasure * 5 <= small.erasure * 6)

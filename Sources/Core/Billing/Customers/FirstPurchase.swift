@@ -150,7 +150,7 @@ public struct FirstPurchase {
         if case .session(let id)? = work.billing.firstPurchase, !work.isPreview {
             let need = BillingNeed.record(RecordID(.session, id.stem))
             try work.load([need])
-            if case .checkout(.session(let one))?? = work.context.rows[need], one.keepsCode {
+            if case .checkout(.session(let one))?? = work.loaded(need), one.keepsCode {
                 return true
             }
         }

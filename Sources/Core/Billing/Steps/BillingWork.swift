@@ -21,6 +21,7 @@ final class BillingWork {
     /// In the order of their first change.
     private(set) var changed: [RecordID] = []
     private var records: [RecordID: MerchantRecord] = [:]
+    private var residents: [BillingNeed: MerchantRecord?] = [:]
     private(set) var stored: [RecordID: MerchantRecord] = [:]
     /// The events that `FactList` does not derive from the changes. They show the last version.
     private(set) var events: [(record: RecordID, type: EventType)] = []
@@ -117,10 +118,19 @@ final class BillingWork {
 
     // MARK: Reading
 
+    /// The row before any change; nil outside if the context lacks it.
+    func loaded(_ need: BillingNeed) -> MerchantRecord?? {
+        if let row = context.rows[need] { return .some(row) }
+        if let row = residents[need] { return .some(row) }
+        guard let row = context.resident(need) else { return nil }
+        residents.updateValue(row, forKey: need)
+        return .some(row)
+    }
+
     func load(_ needs: [BillingNeed]) throws(BillingStop) {
         let lacking = needs.filter { need in
             if case .record(let id) = need, records[id] != nil { return false }
-            return context.rows[need] == nil
+            return loaded(need) == nil
         }
         guard !lacking.isEmpty else { return }
         var seen: Set<BillingNeed> = []
@@ -129,7 +139,7 @@ final class BillingWork {
 
     func row<Record: StoredRecord>(_ need: BillingNeed) throws(BillingStop) -> Record? {
         if case .record(let id) = need, let found = records[id] { return Record(record: found) }
-        guard let loaded = context.rows[need] else { throw .needs([need]) }
+        guard let loaded = loaded(need) else { throw .needs([need]) }
         guard let found = loaded else { return nil }
         guard let id = found.id else { return Record(record: found) }
         stored[id] = found
@@ -207,9 +217,9 @@ final class BillingWork {
     /// False if an earlier request with the same idempotency key has used one of the new ids.
     func hasFreeIDs() throws(BillingStop) -> Bool {
         let needs = unprobed.map(BillingNeed.record)
-        let lacking = needs.filter { context.rows[$0] == nil }
+        let lacking = needs.filter { loaded($0) == nil }
         guard lacking.isEmpty else { throw .needs(lacking) }
-        return needs.allSatisfy { context.rows[$0] == .some(nil) }
+        return needs.allSatisfy { loaded($0) == .some(nil) }
     }
 
     func decision() throws(BillingStop) -> BillingDecision {

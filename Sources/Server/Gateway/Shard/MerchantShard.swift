@@ -447,7 +447,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         case .service:
             answer = await current()?.services.answer(message: payload, deadline: deadline)
         case .lateApproval(let approval):
-            let isTaken = await current()?.passOn(approval)
+            let isTaken = await current().map(LateApprovalDesk.init)?.passOn(approval)
             if isTaken == false { return .moved(to: nil) }
             answer = isTaken == nil ? nil : LateApproval.acknowledged
         case .merchant(let question):
@@ -517,7 +517,7 @@ package actor MerchantShard: TermServing, ShardObserver, AskHandler {
         let end = loop.now + Self.lateApprovalPatience
         while loop.now < end {
             if let gateway = await current() {
-                if await gateway.passOn(approval) { return }
+                if await LateApprovalDesk(shard: gateway).passOn(approval) { return }
             } else if let leader = leaderGuess.memberToAsk(of: host, node) {
                 let outcome = await node.ask(
                     leader, of: group, approval.encoded(), deadline: loop.now + .seconds(5))

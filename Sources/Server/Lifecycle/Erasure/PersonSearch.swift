@@ -44,7 +44,8 @@ struct PersonSearch {
         var portions = replica.keyedPortions(kind) { ($0.count, scope.search($0, $1)) }
         while !shard.hasEnded, let (count, found) = await portions.next() {
             findings.add(found)
-            await shard.spend(WorkBudget.steps(forRows: count), for: owner)
+            // Not behind the merchant's other work, as somebody waits for it.
+            await shard.budget.spend(WorkBudget.steps(forRows: count), for: WorkParty("privacy"))
         }
         return findings
     }

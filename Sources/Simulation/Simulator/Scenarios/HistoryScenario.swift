@@ -11,7 +11,8 @@ import StateStore
 /// The routine work of a shop with a history, on one node.
 package struct HistoryScenario {
     package struct Reads: Sendable {
-        package let storedCount: Int
+        /// A leader's first passes of retention, which read every row.
+        package let firstDays: Int
         package let idleDay: Int
         package let erasure: Int
     }
@@ -71,7 +72,7 @@ package struct HistoryScenario {
         for _ in 0..<2 { try skip(days: 1, restarts: false, thenRun: .seconds(300)) }
         let store = try node.openStore
         let start = store.counts.rowsRead
-        try skip(days: 1, restarts: false, thenRun: .seconds(1800))
+        try world.run(for: .seconds(86_400))
         let middle = store.counts.rowsRead
         _ = try desk.ask { node -> Bool? in
             guard let id = CustomerID(customer),
@@ -81,12 +82,12 @@ package struct HistoryScenario {
         }
         let end = store.counts.rowsRead
         return Reads(
-            storedCount: try rows().count, idleDay: Int(middle - start), erasure: Int(end - middle))
+            firstDays: Int(start), idleDay: Int(middle - start), erasure: Int(end - middle))
     }
 
     // MARK: Years of passes
 
-    /// For every sixth day of some years, the rows of each kind that have personal data, and all rows.
+    /// For every sixth day of some years: each kind's rows with personal data, and all its rows.
     ///
     /// - Parameter restarts: whether the node restarts each time, so that every pass reads all.
     package static func census(seed: UInt64, restarts: Bool) throws -> [[UInt8: [Int]]] {
@@ -147,7 +148,7 @@ package struct HistoryScenario {
 
     private func skip(days: Int, restarts: Bool, thenRun time: Duration = .seconds(35)) throws {
         if restarts { node.crash(.kill) }
-        world.skipCivilTime(.seconds(days * 86_400))
+        world.suspendMachines(for: .seconds(days * 86_400))
         if restarts { node.restart() }
         try world.run(for: time)
     }

@@ -153,17 +153,23 @@ package final class PaymentWork {
     /// The counts that do not depend on how the renewals fall into batches.
     private func countRenewals(beside idle: Totals) throws -> [String: Double] {
         let desk = SimulatedOperator(gateway: gateway)
-        let shop = MailShop(merchant: gateway.merchant, client: ShopClient(gateway), desk: desk)
-        let price = try shop.create(
+        let client = ShopClient(gateway, origin: WorldBalancer.origin)
+        let shop = MailShop(merchant: gateway.merchant, client: client, desk: desk)
+        let price = try shop.post(
             "/v1/prices",
             "currency=usd&unit_amount=900&recurring[interval]=month&product_data[name]=News")
+        // Within the day, whose end has work of its own.
+        let terms =
+            "items[0][price]=\(price["id"]?.text ?? "")"
+            + "&trial_end=\((price["created"]?.integer ?? 0) + 3600)"
         for _ in 0..<Self.renewalCount {
             let customer = try shop.create(
                 "/v1/customers",
                 "payment_method=pm_card_visa&invoice_settings[default_payment_method]=pm_card_visa")
-            _ = try shop.create(
-                "/v1/subscriptions",
-                "customer=\(customer)&items[0][price]=\(price)&trial_period_days=1")
+            let answer = try shop.post("/v1/subscriptions", "customer=\(customer)&\(terms)")
+            if let refusal = answer["error"]?["message"]?.text {
+                throw WorldFailure.violated(refusal, elapsed: world.elapsed)
+            }
         }
         func paidCount() -> Int64 {
             gateway.nodes.compactMap {
@@ -174,9 +180,12 @@ package final class PaymentWork {
         try separateRoles()
         let (before, earlierCount) = (try totals(), paidCount())
         // An invoice is a draft for an hour.
-        for hours: Int64 in [24, 26] {
-            desk.begin { _ = try await MoneyOperations($0).ask(.setClock(lead: hours * 3_600_000)) }
-            try world.run(for: Self.window)
+        for hours: Int64 in [1, 3] {
+            let end = world.elapsed + Self.window
+            _ = try desk.operate {
+                try await MoneyOperations($0).ask(.setClock(lead: hours * 3_600_000))
+            }
+            try world.run(for: end - world.elapsed)
         }
         let work = try totals() - before - idle - idle
         guard paidCount() - earlierCount == Self.renewalCount else {

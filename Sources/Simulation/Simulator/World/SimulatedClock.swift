@@ -2,7 +2,7 @@ import Primitives
 
 /// A machine's clocks: a boot-time clock of its own origin and rate, and a wall clock that jumps.
 struct SimulatedClock: Sendable {
-    private let originNanoseconds: Int64
+    private var originNanoseconds: Int64
     private let driftPartsPerMillion: Int64
     private var wallStart: Timestamp
     /// How far civil time is off, in milliseconds.
@@ -19,6 +19,11 @@ struct SimulatedClock: Sendable {
 
     mutating func skip(_ time: Duration) {
         wallStart = wallStart.advanced(byMilliseconds: time.wholeMilliseconds)
+    }
+
+    /// Only the boot-time clock.
+    mutating func sleep(for time: Duration) {
+        originNanoseconds += time.wholeMilliseconds * 1_000_000
     }
 
     func localTime(at worldNanoseconds: Int64) -> MonotonicInstant {

@@ -125,6 +125,12 @@ public final class World: @unchecked Sendable {
         for process in processes { process.clock.skip(time) }
     }
 
+    /// Suspends all machines. A running leader follows this, unlike a jump of civil time alone.
+    func suspendMachines(for time: Duration) {
+        skipCivilTime(time)
+        for process in processes { process.clock.sleep(for: time) }
+    }
+
     // MARK: Fibers
 
     /// Begins a script beside the others, in a later step of this instant. Its error fails the run.
