@@ -165,15 +165,14 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     }
 
     /// Aggregates of a kind whose newest state may not be stored yet, in no particular order.
+    @inlinable
     public func unwritten(
         _ kind: AggregateKind, where matches: (Aggregate) -> Bool = { _ in true }
     ) -> [AggregateKey: Aggregate] {
         var found: [AggregateKey: Aggregate] = [:]
-        for list in [places.dirty, places.writing] {
-            for place in list where places.kind(at: place) == kind {
-                if let aggregate = aggregate(at: place), matches(aggregate) {
-                    found[places.key(at: place)] = aggregate
-                }
+        for place in places.unwritten(kind) {
+            if let aggregate = aggregate(at: place), matches(aggregate) {
+                found[places.key(at: place)] = aggregate
             }
         }
         return found
@@ -181,8 +180,7 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// Their keys, and those of removed ones.
     func unwrittenKeys(_ kind: AggregateKind) -> [AggregateKey] {
-        [places.dirty, places.writing].joined().filter { places.kind(at: $0) == kind }
-            .map(places.key)
+        places.unwritten(kind).map(places.key)
     }
 
     /// A checksum for each aggregate that was changed since the last call, in its newest state.

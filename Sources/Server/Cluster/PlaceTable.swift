@@ -68,8 +68,14 @@ struct PlaceTable: Sendable {
         return place
     }
 
+    @usableFromInline
     func key(at place: Int) -> AggregateKey { marks[place].key }
-    func kind(at place: Int) -> AggregateKind { marks[place].key.kind }
+
+    /// The places of a kind that are dirty or being written. One that is both comes twice.
+    @usableFromInline
+    func unwritten(_ kind: AggregateKind) -> [Int] {
+        dirty.filter { marks[$0].key.kind == kind } + writing.filter { marks[$0].key.kind == kind }
+    }
 
     /// The place of a key. A new one gets a free place, or the next one.
     @usableFromInline

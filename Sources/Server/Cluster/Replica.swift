@@ -223,13 +223,23 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     /// only.
     ///
     /// - Parameter wanted: must hold for every newer state of the page's rows.
+    @inlinable
     public func list<Output: Sendable>(
         _ query: AggregateQuery, unwritten wanted: @Sendable (Machine.Aggregate) -> Bool,
         _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
     ) async -> Output? {
+        await list(
+            query, newer: { table.aggregates.unwritten(query.kind, where: wanted) }, transform)
+    }
+
+    @usableFromInline
+    func list<Output: Sendable>(
+        _ query: AggregateQuery, newer: @Sendable () -> [AggregateKey: Machine.Aggregate],
+        _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
+    ) async -> Output? {
         let (store, decoder) = (host.store, table.decoder)
         return await readAside {
-            let waiting = table.aggregates.unwritten(query.kind, where: wanted)
+            let waiting = newer()
             return {
                 let stored = try store.list(query).filter { waiting[$0.key] == nil }
                 return transform(try decoder(stored) + waiting.values)
