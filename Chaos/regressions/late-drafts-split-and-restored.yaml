@@ -15,7 +15,7 @@ load:
 
 steps:
   # Makes the drafts outlast both operations.
-  - {fault: disk-slow, target: every node, by: 30ms, at: 500ms, for: 38s}
+  - {fault: disk-slow, target: every node, by: 20ms, at: 500ms, for: 38s}
 
 hypothesis: []
 cases: [late_drafts_split, late_drafts_restored]
