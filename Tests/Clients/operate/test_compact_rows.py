@@ -14,6 +14,8 @@ from support.waiting import eventually
 pytestmark = pytest.mark.long
 
 COUNT = 300
+# A restart leaves some hundred bytes of its own, which must not count as a payment's.
+MEASURED_COUNT = 900
 SALE = {"amount": 1000, "currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
 # SQLite fills most of these pages, so this is about 700 bytes of the file.
 BYTES_MAX = 675
@@ -84,10 +86,10 @@ def test_rows_move_across_a_kill_and_a_payment_takes_700_bytes(tmp_path: Path) -
         before = stored_bytes()
         assert pay("new", 5) == new
         with ThreadPoolExecutor(8) as pool:
-            assert set(pool.map(pay_quickly, range(5, COUNT))) == {200}
-        assert (stored_bytes() - before) / (COUNT - 5) <= BYTES_MAX
+            assert set(pool.map(pay_quickly, range(5, MEASURED_COUNT))) == {200}
+        assert (stored_bytes() - before) / (MEASURED_COUNT - 5) <= BYTES_MAX
         intents = cluster.clients()[0].v1.payment_intents
-        assert len(list(intents.list({"limit": 100}).auto_paging_iter())) == 2 * COUNT
+        assert len(list(intents.list({"limit": 100}).auto_paging_iter())) == COUNT + MEASURED_COUNT
         cluster.assert_reconciled()
     finally:
         cluster.stop()
