@@ -1,6 +1,6 @@
-# The benchmarks; docs/internals/benchmarks.md has their results. `make NAME` here is the same as
-# `make bench-NAME` in the repository's root, whose Makefile explains the variables. Relative paths
-# begin at that root.
+# The benchmarks. Each script begins with its method, and docs/internals/benchmarks.md has the
+# results of `release`. `make NAME` here is the same as `make bench-NAME` in the repository's root,
+# whose Makefile explains the variables. Relative paths begin at that root.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -21,9 +21,9 @@ script = cd .. && SUNNY_BIN="$(BINARY)" PYTHONPATH="$$PWD/Tests/Clients" \
 
 # Each of these only runs the script of its name.
 SCRIPTS := allocations bandwidth books card-ranges cards console due edge exposure \
-  filings move operations \
+  filings move neighbours operations \
   operator-console restore routes search settlement snapshot statements till waiting
-.PHONY: help build setup browser rivals machine payments firewall lake $(SCRIPTS)
+.PHONY: help build setup browser rivals machine release payments firewall lake $(SCRIPTS)
 
 help:
 	@awk -F ':.* ## ' '/^[a-z-]+:.* ## / { printf "%-17s %s\n", $$1, $$2 }' Makefile
@@ -35,6 +35,9 @@ build setup browser rivals:
 machine: build setup ## Measure this machine.
 	@$(SUNNY) bench $(ARGS)
 	@$(call script,iso8583)
+
+release: build setup rivals ## Measure the figures of the benchmarks page, and write its tables.
+	@$(call script,$@) $(ARGS)
 
 payments: build rivals ## Measure clusters beside etcd, PostgreSQL and a bare echo.
 	@$(SUNNY) bench payments $(ARGS)
@@ -61,6 +64,7 @@ edge: browser ## Measure a first payment from 150 ms away, with and without an e
 exposure: ## Measure the ranking of 10,000 merchants by exposure.
 filings: ## Measure the time and memory of a CESOP report.
 move: ## Measure the copy of 100,000 customers from the simulated Stripe.
+neighbours: ## Measure renewals beside another merchant's test clocks and webhooks.
 operations: ## Measure the cost of telemetry and backups, and a restore.
 operator-console: browser ## Measure the cost of a live view of the cluster.
 restore: ## Measure a restore of a million payments, up to the first new one.

@@ -1,6 +1,8 @@
 """Measures the cost of telemetry, payments during a backup, a restore and archive_first.
 
-make bench-operations ARGS="telemetry backup --gigabytes 10"
+    make bench-operations ARGS="telemetry backup --gigabytes 10"
+
+The part `history` times a full backup and a key rotation of the stored payments, beside new ones.
 """
 
 import argparse
@@ -25,6 +27,7 @@ from unittest.mock import patch
 import requests
 from bench_settlement import RATE, load
 from support.collector import Collector
+from support.demo import run
 from support.site import SiteCluster, must, running_site
 
 # The functions that count, log or trace, as Swift mangles their names.
@@ -129,6 +132,23 @@ def latencies(cluster: SiteCluster, keys: list[str], work: Callable[[], object])
     return seconds
 
 
+def history(folder: Path, payments: int) -> None:
+    with running_site(folder) as site:
+        backups = {"destination": str(site.backups), "every_hours": 0}
+        cluster = SiteCluster(site, backup=backups).copy_keyring_to(folder / "keyring").start()
+        keys = keys_of(cluster)
+        asyncio.run(load(cluster, keys, itertools.repeat(0, payments)))
+        latencies(cluster, keys, lambda: time.sleep(20))
+        rotate = ["vault", "rotate", "--timeout", "2h", *cluster.asked]
+        for name, work in [
+            ("full backup", lambda: cluster.back_up("--full")),
+            ("rotation", lambda: run(*rotate, timeout=7200).check_returncode()),
+        ]:
+            start = time.monotonic()
+            latencies(cluster, keys, work)
+            print(f"{name}: {payments / (time.monotonic() - start):.0f} payments a second")
+
+
 def restore(cluster: SiteCluster) -> None:
     start, backup = time.monotonic(), cluster.back_up("--full")
     copy, middle = SiteCluster(cluster.site, like=cluster), time.monotonic()
@@ -204,6 +224,8 @@ def main() -> None:
             telemetry(Path(folder), options.baseline)
         if "backup" in options.parts:
             backup(Path(folder), options.payments, options.gigabytes)
+        if "history" in options.parts:
+            history(Path(folder), options.payments)
         if "archive-first" in options.parts:
             archive_first(Path(folder), options.payments)
 
