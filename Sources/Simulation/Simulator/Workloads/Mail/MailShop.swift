@@ -26,7 +26,8 @@ struct MailShop {
 
     /// The payment's id; nil unless it has succeeded at once.
     func sell(_ form: String) throws -> String? {
-        let amount = Int.random(in: 10...9000, using: &client.random) * 100
+        // Below the amounts by which other workloads tell their orders.
+        let amount = Int.random(in: 10...900, using: &client.random) * 100
         let answer = try post(
             "/v1/payment_intents",
             "amount=\(amount)&currency=usd&payment_method=pm_card_visa&confirm=true&" + form)

@@ -70,8 +70,11 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         stripe.key = processor.account(of: office.scope.merchant)?.apiKey
         stripe.note = { [world] in world.note($0) }
         stripe.elapsed = { [world] in world.elapsed }
+        // Behind a jump back, stamps stay up to five seconds ahead of every clock.
+        let lead: Int64 = run.scenario.has(.clockJump) ? 5000 : 0
         stripe.latestTime = { [world, gateway = run.gateway] in
-            gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()
+            gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()?
+                .advanced(byMilliseconds: lead)
         }
         office.scope.kinds = [.handover, .move] + (office.isUndisturbed ? [] : [.moveFinding])
         office.obstacle = { [unowned self] in obstacle(in: $0) }
