@@ -1,5 +1,6 @@
 import Cluster
 import Gateway
+import Node
 import Primitives
 import StateStore
 
@@ -32,6 +33,18 @@ struct ReplicaChecks {
             groups = try groups.filter(differs)
             if groups.isEmpty || world.elapsed >= end { return try groups.map(violation) }
             try world.run(for: .milliseconds(500))
+        }
+    }
+
+    /// A node finds a damaged row when it reads it, and no payment may have needed a merchant's
+    /// books since their damage.
+    func readBooks() {
+        for node in gateway.nodes {
+            node.begin { [groups = gateway.groups] node in
+                for group in groups {
+                    _ = await node.router.shards.shard(group)?.replica.allAggregates(.books)
+                }
+            }
         }
     }
 

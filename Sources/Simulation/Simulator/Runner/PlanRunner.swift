@@ -136,6 +136,7 @@ struct PlanRunner {
         if gateway.doubtfulRequestCount > 0 {
             try run.desk.wait("the requests in doubt") { gateway.doubtfulRequestCount == 0 }
         }
+        if run.scenario.has(.stateBitFlip) { ReplicaChecks(gateway).readBooks() }
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         found += try MentionChecks(gateway: gateway).violations()
         world.note("phase: end")
