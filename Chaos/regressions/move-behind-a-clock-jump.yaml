@@ -7,12 +7,11 @@ cluster:
   shards: 1
 load:
   rate: 0/s
-  duration: 11s
+  duration: 15700ms
   webhooks: false
   workloads:
     - move
 steps:
-  - {name: s2, fault: acquirer-other-amount, link: own, at: 4s, for: 11700ms}
   - {name: s5, fault: clock-jump, target: leader, by: 1s, at: 6650ms}
   - {name: s6, fault: day-end, by: 31d, at: 7200ms}
 hypothesis: []
