@@ -44,7 +44,7 @@ struct PersonSearch {
         var portions = replica.keyedPortions(kind) { ($0.count, scope.search($0, $1)) }
         while !shard.hasEnded, let (count, found) = await portions.next() {
             findings.add(found)
-            // Not behind the merchant's other work, as somebody waits for it.
+            // Its own party, so that an erasure does not queue behind the merchant's renewals.
             await shard.budget.spend(WorkBudget.steps(forRows: count), for: WorkParty("privacy"))
         }
         return findings
