@@ -124,12 +124,19 @@ def test_waiting_mail_moves_to_a_node_that_reaches_the_relay(site: Site, tmp_pat
             return [text in cluster.log(name) for name in cluster.names]
 
         eventually(lambda: any(logged("mail relay unavailable")))
-        working = relays[logged("mail relay unavailable").index(False)]
+        relays.pop(logged("mail relay unavailable").index(True))
+        working, spare = relays
         working.tls = tls
         working.wait("ada@shop.example")
-        assert any(logged("outbox of mail"))
         eventually(lambda: owner.must("GET", "/v1/mails")["data"][0]["reason"] == "obsolete")
         assert "gone@shop.example" not in working.attempts
+        # A new cluster balances its shards, which may have moved this one by chance.
+        if not any(logged("outbox of mail")):
+            working.stop()
+            spare.tls = tls
+            office.invite("bob@shop.example")
+            spare.wait("bob@shop.example")
+        assert any(logged("outbox of mail"))
 
 
 def test_a_live_payer_gets_no_mail_about_the_time_before_the_relay(site: Site) -> None:
