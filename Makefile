@@ -362,8 +362,8 @@ $(RELEASES)/%/checkout:
 
 $(RELEASES)/%/sunny:
 	@$(MAKE) -s "$(@D)/checkout"
-	swift build -c release --package-path "$(@D)/checkout" --scratch-path "$(@D)/build" \
-	  --product sunny
+	@$(SWIFT_BUILD) -c release --package-path "$(@D)/checkout" --scratch-path "$(@D)/build" \
+	  $(BUILD_FLAGS) --product sunny
 	cp "$(@D)/build/release/sunny" "$@"
 
 $(LAST_QUICK):
