@@ -319,39 +319,27 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     /// A page of an owner's aggregates, newest first. Loop only.
     public func list(_ query: AggregateQuery) async -> [Machine.Aggregate] {
         let store = host.store
-        var read = query
-        while true {
-            let isRead = read
-            let (found, rowCount) = await merged(query.kind) { () throws(StateStoreError) in
-                try store.list(isRead)
+        var page = ListedPage<Machine.Aggregate>(query)
+        while let read = page.nextRead {
+            let (found, stored) = await merged(query.kind) { () throws(StateStoreError) in
+                try store.list(read)
             } where: {
-                $0.owner == query.owner && query.contains($0)
+                read.contains($0)
             }
-            // Rows that have left the list since they were stored take up space in a full page.
-            if found.count < query.limit, rowCount == read.limit,
-                read.limit < AggregateQuery.limitMax
-            {
-                read = read.with(limit: read.limit * 2)
-                continue
-            }
-            // Thousands may wait for the store: their places are sorted, not they.
-            let order = found.indices.sorted { found[$0].row.isNewer(than: found[$1].row) }
-            switch query.cursor {
-            case .before: return order.suffix(query.limit).map { found[$0].aggregate }
-            case .after, nil: return order.prefix(query.limit).map { found[$0].aggregate }
-            }
+            page.take(found, stored: stored)
         }
+        return page.aggregates
     }
 
     private typealias Stored = (aggregate: Machine.Aggregate, row: AggregateRow)
 
     /// The stored rows that `read` returns, merged with newer states in memory, in no order; and
-    /// how many it returned.
+    /// those rows themselves.
     private func merged(
         _ kind: AggregateKind,
         _ read: @escaping @Sendable () throws(StateStoreError) -> [AggregateRow],
         where matches: (AggregateRow) -> Bool
-    ) async -> (found: [Stored], rowCount: Int) {
+    ) async -> (found: [Stored], rows: [AggregateRow]) {
         let shows = await filter()
         let (stored, waiting) = await storedRows(kind, read)
         var found = stored.filter { waiting[$0.row.key] == nil }
@@ -360,7 +348,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
             if matches(row) { found.append((aggregate, row)) }
         }
         if let shows { found.removeAll { !shows($0.row.key, $0.aggregate) } }
-        return (found, stored.count)
+        return (found, stored.map(\.row))
     }
 
     private func storedRows(
@@ -393,26 +381,6 @@ public struct Replica<Machine: ShardMachine>: Sendable {
             let page = try read(rows.last?.key.id)
             rows += page
             if page.count < AggregateQuery.limitMax { return rows }
-        }
-    }
-}
-
-extension AggregateRow {
-    fileprivate func isNewer(than other: AggregateRow) -> Bool {
-        created != other.created ? created > other.created : key.name > other.key.name
-    }
-}
-
-extension AggregateQuery {
-    /// True when a row that is not stored yet belongs to the page's range.
-    fileprivate func contains(_ row: AggregateRow) -> Bool {
-        if let createdFrom, row.created < createdFrom { return false }
-        if let createdThrough, row.created > createdThrough { return false }
-        let place = (row.created, row.key.name)
-        switch cursor {
-        case .after(let position): return place < (position.created, AggregateName(position.id))
-        case .before(let position): return place > (position.created, AggregateName(position.id))
-        case nil: return true
         }
     }
 }

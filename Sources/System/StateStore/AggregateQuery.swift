@@ -61,11 +61,4 @@ public struct AggregateQuery: Hashable, Sendable {
         self.createdThrough = createdThrough
         self.limit = min(max(limit, 0), Self.limitMax)
     }
-
-    /// The same rows, and more of them.
-    public func with(limit: Int) -> AggregateQuery {
-        AggregateQuery(
-            group: group, kind: kind, owner: owner, cursor: cursor, createdFrom: createdFrom,
-            createdThrough: createdThrough, limit: limit)
-    }
 }
