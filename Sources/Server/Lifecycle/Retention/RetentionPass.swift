@@ -155,33 +155,30 @@ actor RetentionPass: LoopActor {
     private func walk(_ kind: AggregateKind) async -> Bool {
         // The index of mentions lacks these users.
         if memory.maps[kind] == nil || Mentions.unindexedKinds.contains(kind) {
-            memory.maps[kind] = AgeMap()
+            memory.maps[kind] = AgeMap(blockCount: shard.options.bounds.page(AgeMap.blockCount))
         }
-        var (place, start) = (0, AggregateName?.none)
-        while !isOver, memory.maps[kind]?.stretches.indices.contains(place) == true,
-            let stretch = memory.maps[kind]?.stretches[place]
-        {
+        var (place, start) = (AgeMap.Place.first, AggregateName?.none)
+        while !isOver, let stretch = memory.maps[kind]?[place] {
             defer { start = stretch.last }
-            guard stretch.due <= judge.now else {
-                place += 1
-                continue
+            if stretch.due <= judge.now {
+                guard let next = await read(kind, at: place, after: start, through: stretch.last)
+                else { return false }
+                place = next
+            } else {
+                place = memory.maps[kind]?.place(after: place) ?? place
+                if place.beginsBlock { await shard.budget.spend(1, for: Self.party) }
             }
-            memory.maps[kind]?.beginReading(at: place)
-            guard let parts = await read(kind, after: start, through: stretch.last) else {
-                return false
-            }
-            place = memory.maps[kind]?.endReading(at: place, as: parts) ?? place
         }
         return !isOver
     }
 
-    /// Judges a stretch, and returns its parts that have objects. Nil when the pass ends before.
+    /// Judges a stretch, and returns the place of the next one. Nil when the pass ends before.
     private func read(
-        _ kind: AggregateKind, after start: AggregateName?, through end: AggregateName?
-    )
-        async -> [AgeMap.Stretch]?
-    {
-        var (parts, last) = ([AgeMap.Stretch](), start?.description)
+        _ kind: AggregateKind, at first: AgeMap.Place, after start: AggregateName?,
+        through end: AggregateName?
+    ) async -> AgeMap.Place? {
+        var (place, last) = (first, start?.description)
+        memory.maps[kind]?.beginReading(at: place)
         let (slots, limit) = (shard.slots, shard.options.bounds.page(AgeMap.rowCount))
         while true {
             let page = await replica.keyedPage(kind, after: last, limit: limit) {
@@ -199,9 +196,12 @@ actor RetentionPass: LoopActor {
             guard !isOver, let (objects, next) = page, let due = await settle(objects) else {
                 return nil
             }
-            let name = next.map { AggregateName($0) }
-            if !objects.isEmpty { parts.append(AgeMap.Stretch(through: name, due: due)) }
-            guard let name, end.map({ name < $0 }) ?? true else { return parts }
+            guard let name = next.map({ AggregateName($0) }), end.map({ name < $0 }) ?? true else {
+                return memory.maps[kind]?.endReading(at: place, due: objects.isEmpty ? nil : due)
+            }
+            if !objects.isEmpty {
+                place = memory.maps[kind]?.split(at: place, through: name, due: due) ?? place
+            }
             last = next
         }
     }
