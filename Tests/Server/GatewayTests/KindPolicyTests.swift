@@ -256,7 +256,7 @@ extension KindPolicy {
             case .expires(let time): "\(time / 86_400_000) days"
             case .untilEmptied: "until it is empty"
             case .withMonth: "`payments`, by months; their sums stay"
-            case .withParent: "with its payment or payout"
+            case .withParent: "with its parent"
             case .forever(let reason): "kept: \(reason)"
             }
         let erasure =
