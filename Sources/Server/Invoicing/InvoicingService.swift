@@ -275,7 +275,7 @@ package actor InvoicingService: BillingRole, CommandService, CustomerDependent {
             rest += next.filter { !rest.contains($0) }
             count += 1
             // The scheduler has spent the steps of one period, and this catches up on more.
-            if count > 3 { await shard.spend(1, for: record.owner) }
+            if count > 3, !rest.isEmpty { await shard.spend(1, for: record.owner) }
         }
     }
 

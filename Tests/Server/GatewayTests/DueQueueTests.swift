@@ -13,15 +13,16 @@ private struct DueShard {
     var failing: Set<Item> = []
     private(set) var performed: [Item] = []
     private(set) var readCount = 0
-    private var rows: [(position: ListPosition, item: Item)] = []
+    private var lists: [DueQueue.List: [(position: ListPosition, item: Item)]] = [:]
     private var done: Set<Item> = []
 
     init(_ items: [Item]) { add(items) }
 
     /// Merchants differ within one slot.
-    static func items(_ count: Int, of merchant: Int, at time: (Int) -> Int = { _ in 1 }) -> [Item]
-    {
-        let owner = MerchantMode(merchant: MerchantID(stem: stem(merchant, 0)), isLive: true)
+    static func items(
+        _ count: Int, of merchant: Int, isLive: Bool = true, at time: (Int) -> Int = { _ in 1 }
+    ) -> [Item] {
+        let owner = MerchantMode(merchant: MerchantID(stem: stem(merchant, 0)), isLive: isLive)
         return (0..<count).map {
             Item(
                 .record(RecordID(.session, stem(merchant, $0)), of: owner),
@@ -34,21 +35,22 @@ private struct DueShard {
     }
 
     mutating func add(_ items: [Item]) {
-        rows = (rows + items.map { ($0.position, $0) }).sorted { $0.position < $1.position }
+        for item in items { lists[item.list, default: []].append((item.position, item)) }
+        lists = lists.mapValues { $0.sorted { $0.position < $1.position } }
     }
 
     /// False when no page is needed.
     @discardableResult
     mutating func read() -> Bool {
         guard let read = queue.nextRead else { return false }
-        var (low, high) = (0, rows.first?.item.list == read.list ? rows.count : 0)
-        let end = high
+        let rows = lists[read.list, default: []]
+        var (low, high) = (0, rows.count)
         while low < high {
             let middle = (low + high) / 2
             if rows[middle].position > read.after { high = middle } else { low = middle + 1 }
         }
         var page: [Item] = []
-        for row in rows[low..<end] where !done.contains(row.item) {
+        for row in rows[low...] where !done.contains(row.item) {
             page.append(row.item)
             if page.count == DueQueue.pageCount { break }
         }
@@ -133,6 +135,19 @@ private struct DueShard {
         shard.add(others)
         shard.pass()
         #expect(shard.performed == others)
+    }
+
+    @Test("long work of several merchants in test mode leaves places for live work")
+    func hangingTests() {
+        var shard = DueShard((1...3).flatMap { DueShard.items(300, of: $0, isLive: false) })
+        shard.queue.beginPass(at: shard.now)
+        while shard.read() {}
+        while shard.queue.next() != nil {}
+        #expect(shard.queue.runningCount == DueQueue.testRunningCountMax)
+        let live = DueShard.items(300, of: 4)
+        shard.add(live)
+        shard.pass()
+        #expect(shard.performed == live)
     }
 
     @Test("an item that keeps failing is retried ever less often, and at least every 5 minutes")

@@ -22,7 +22,6 @@ package actor WorkBudget: LoopActor {
     private var probes: [MemberID: (group: GroupID, index: LogIndex, at: MonotonicInstant)] = [:]
     /// The last caller of this node itself.
     private var calledAt: MonotonicInstant?
-    package private(set) var spentCount = 0
 
     private static let stepRowCount = 64
     /// An append without an answer is lost by then.
@@ -44,7 +43,6 @@ package actor WorkBudget: LoopActor {
         let now = loop.now
         guard stepCount > 0, end.map({ now < $0 }) ?? true else { return }
         if turns.isEmpty, pace.allowance(at: now, isAwaited: false) >= stepCount {
-            spentCount += stepCount
             return pace.spend(stepCount, at: now)
         }
         let ticket = turns.add(stepCount, for: party)
@@ -76,7 +74,6 @@ package actor WorkBudget: LoopActor {
             (count, allowance) = (count + 1, allowance - 1)
             if let ticket = turns.deal() { waiters.removeValue(forKey: ticket)?.resume() }
         }
-        spentCount += count
         pace.spend(count, at: now)
         planDeal()
     }

@@ -56,6 +56,13 @@ package struct DueQueue: Sendable {
         case named(MerchantMode)
         /// A row without an owner is in its merchant's slot, which few merchants share.
         case inSlot(Slot, Bool)
+
+        var isLive: Bool {
+            switch self {
+            case .named(let owner): owner.isLive
+            case .inSlot(_, let hasTestClock): !hasTestClock
+            }
+        }
     }
 
     private struct Scan {
@@ -72,6 +79,8 @@ package struct DueQueue: Sendable {
     private static let knownCountMax = 65_536
     /// With 80 ms between nodes, one merchant's half of these commits 800 items a second.
     package static let runningCountMax = 128
+    /// An advancing test clock keeps its place for long, so some are left for live work.
+    package static let testRunningCountMax = 96
     private static let backoffMax = Duration.seconds(300)
     /// Rows that stay due are read again at most 1,000 a second, and fail at most 200 a second.
     private static let costs = (row: Duration.milliseconds(1), failure: Duration.milliseconds(5))
@@ -85,6 +94,7 @@ package struct DueQueue: Sendable {
     private var queued: [Merchant: Deque<Item>] = [:]
     private var running: [Merchant: Int] = [:]
     package private(set) var runningCount = 0
+    private var testRunningCount = 0
     /// Queued and running items.
     private var known: Set<Item> = []
     private var failing: [Item: (since: MonotonicInstant, retry: MonotonicInstant)] = [:]
@@ -156,9 +166,11 @@ package struct DueQueue: Sendable {
     package mutating func next() -> Item? {
         guard runningCount < Self.runningCountMax else { return nil }
         let share = max(1, Self.runningCountMax / max(2, turns.count))
-        guard let place = turns.firstIndex(where: { running[$0, default: 0] < share }) else {
-            return nil
+        let admitsTests = testRunningCount < Self.testRunningCountMax
+        let place = turns.firstIndex {
+            running[$0, default: 0] < share && ($0.isLive || admitsTests)
         }
+        guard let place else { return nil }
         let merchant = turns.remove(at: place)
         let item = queued[merchant]?.popFirst()
         if queued[merchant]?.isEmpty == false {
@@ -168,6 +180,7 @@ package struct DueQueue: Sendable {
         }
         running[merchant, default: 0] += 1
         runningCount += 1
+        if !merchant.isLive { testRunningCount += 1 }
         return item
     }
 
@@ -178,6 +191,7 @@ package struct DueQueue: Sendable {
     package mutating func finish(_ item: Item, leaving successor: Item?, at now: MonotonicInstant) {
         running[item.merchant] = running[item.merchant].flatMap { $0 > 1 ? $0 - 1 : nil }
         runningCount -= 1
+        if !item.merchant.isLive { testRunningCount -= 1 }
         known.remove(item)
         let since = failing.removeValue(forKey: item)?.since ?? now
         guard let successor else { return }
