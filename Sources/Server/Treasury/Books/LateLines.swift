@@ -123,7 +123,8 @@ extension Payment {
             return disputes.contains { -$0.amount == found.money?.amount.minorUnits }
         }
         // The notice of a surplus's refund has overtaken that credit. Its line books the refund.
-        if found.kind == .state, found.id.hasPrefix(ClearingBreak.prefix(ofRefundsOf: id)),
+        if found.kind == .state || found.kind == .missingWithUs,
+            found.id.hasPrefix(ClearingBreak.prefix(ofRefundsOf: id)),
             surpluses.contains(where: { -$0.amount.minorUnits == found.money?.amount.minorUnits })
         {
             return true
