@@ -17,6 +17,8 @@ final class OperatorOrders: @unchecked Sendable {
     private(set) var lastBackup: String?
     /// The names of the orders that are not done.
     private(set) var open: [String] = []
+    /// The processes of the tries that have not returned.
+    private var tries: [(place: Int, life: Incarnation?)] = []
 
     // Proof: as above.
     private final class Progress: @unchecked Sendable {
@@ -30,6 +32,13 @@ final class OperatorOrders: @unchecked Sendable {
     }
 
     var isAtRest: Bool { open.isEmpty }
+
+    /// A try may take effect after another has done its order, and so undo a later one.
+    var hasRunningTries: Bool { tries.contains { $0.life === life(at: $0.place) } }
+
+    private func life(at place: Int) -> Incarnation? {
+        gateway.nodes.indices.contains(place) ? gateway.nodes[place].process.incarnation : nil
+    }
 
     /// Moves a slot to a new shard.
     func split(below slot: Slot) -> () -> Bool {
@@ -100,7 +109,15 @@ final class OperatorOrders: @unchecked Sendable {
             }
             if !keepsNode || !gateway.isRunning(place) { place = gateway.pickNode(&random) }
             if !isPaused {
-                gateway.nodes[place].begin { if !progress.isDone { try await step($0, progress) } }
+                gateway.nodes[place].begin { [self, place] node in
+                    guard !progress.isDone else { return }
+                    let life = life(at: place)
+                    tries.append((place, life))
+                    defer {
+                        _ = tries.firstIndex { $0.life === life }.map { tries.remove(at: $0) }
+                    }
+                    try await step(node, progress)
+                }
             }
             gateway.schedule(after: .milliseconds(250), proceed)
         }

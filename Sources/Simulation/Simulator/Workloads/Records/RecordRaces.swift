@@ -263,6 +263,7 @@ final class RecordRaces {
         let texts = [("voucher", field.name), ("card_in_text", "description")].map {
             Command(name: $0, path: Self.customers, form: $1 + "=6228+4801+2345+6790+013")
         }
+        if !isExempt { _ = try gateway.run(forCalm: .seconds(60)) { !orders.hasRunningTries } }
         order(.exempt(field, isExempt: isExempt))
         let early = try shop.race([texts[1]], faultOdds: 2)
         try awaitOrders()
