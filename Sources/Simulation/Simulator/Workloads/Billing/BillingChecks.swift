@@ -70,6 +70,10 @@ struct BillingChecks {
             if office.isUndisturbed || isNamed, charge.refunded > 0 {
                 strays.append("P2 the charge of \(invoice.id) was refunded: \(charge.story)")
             }
+            // A host takes the retry of a merchant's request that a further restore has lost.
+            let mayBeRetried =
+                office.run.operations.restoreCount > 1 && office.released.contains(invoice.id)
+            if mayBeRetried, charge.kind == nil, charge.refunded == charge.captured { continue }
             charges[invoice.subject, default: []].append(charge)
         }
     }

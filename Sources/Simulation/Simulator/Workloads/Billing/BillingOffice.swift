@@ -175,15 +175,26 @@ final class BillingOffice {
     }
 
     /// A held invoice that is paid after all looks like the double of each unclaimed sale with its
-    /// amount. The merchant has compared them, and tells the operator to refund none.
+    /// amount. The merchant has compared them, and has the operator refund only a true double: a
+    /// further restore has lost the request that paid the invoice, and a host has taken its retry.
     private func clearReleased(in money: Books) throws {
         for found in money.breaks where found.isOfTwoCharges {
             let invoice = money.payments.first { $0.id == found.twin }?.terms.details.invoice
-            guard let invoice, released.contains(invoice) else { continue }
+            guard let invoice, released.contains(invoice), !isRepeated(found.subject, in: money)
+            else { continue }
             _ = try run.desk.operate {
                 try await MoneyOperations($0).ask(.resolve(id: found.id, note: "another period"))
             }
         }
+    }
+
+    /// Whether the invoice of an adopted charge has a charge of its own too.
+    private func isRepeated(_ adopted: String, in money: Books) -> Bool {
+        let attempt = money.payments.first { "\($0.id)" == adopted }?.attempts.last
+        guard let invoice = attempt.flatMap({ witness.invoicesByAttempt[$0.trace.reference] }),
+            released.contains(invoice.id)
+        else { return false }
+        return money.payments.contains { $0.id == invoice.payment && $0.amountReceived > 0 }
     }
 
     private func release(_ invoice: Invoice, isCharged: Bool) {

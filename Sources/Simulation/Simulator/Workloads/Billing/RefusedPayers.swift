@@ -150,8 +150,10 @@ final class RefusedPayers {
             case .keptCard, .unkeptCard:
                 guard let owed = bills(of: payer, books).last else { continue }
                 payers[place].paidOnPage = owed.id
-                let url = try office.client.get("/v1/invoices/\(owed.id)")["hosted_invoice_url"]
-                let page = (url?.text ?? "").split(separator: "/").dropFirst(2)
+                let invoice = try office.client.get(
+                    "/v1/invoices/\(owed.id)", mayBeLost: hasLostWork)
+                guard let url = invoice["hosted_invoice_url"]?.text else { continue }
+                let page = url.split(separator: "/").dropFirst(2)
                 let keep = payer.way == .keptCard ? "&keep=1" : ""
                 recover("/" + page.joined(separator: "/"), Self.cardForm + keep)
             }

@@ -35,11 +35,14 @@ final class ShopClient {
     func pick<Value>(_ values: [Value]) -> Value? { values.randomElement(using: &random) }
 
     /// Runs the world until the answer is there.
-    func get(_ path: String, _ query: String = "") throws -> JSONText {
+    func get(_ path: String, _ query: String = "", mayBeLost: @autoclosure () -> Bool = false)
+        throws -> JSONText
+    {
         var answer: JSONText?
         send("GET", path, query) { answer = $0 }
         _ = try gateway.run(forCalm: .seconds(60)) { answer != nil }
-        if answer?["object"] == nil {
+        let isLost = answer?["error"]?["code"]?.text == "resource_missing" && mayBeLost()
+        if answer?["object"] == nil, !isLost {
             gateway.fail(
                 "P7 \(path) has no answer: \(answer?["error"]?["message"]?.text ?? "none in JSON")")
         }
