@@ -90,9 +90,12 @@ def payments(program: str) -> dict[str, float]:
     words = "payments --only peak,reads,live,bounds,overload,memory --nodes 3 --connections 64"
     rows = bench(program, *words.split(), "--postgres-scale", 0, "--rounds", 3)["rows"]
     found = {row["id"]: row["figure"]["median"] for row in rows}
-    found |= {f"{row['id']} ratio": row["ratio"] for row in rows if row.get("ratio") is not None}
-    text = output(program, "bench", "--cluster-only")
-    return found | {"failover": float(re.findall(r"kill -9 .* median (\d+) ms", text)[0])}
+    return found | {f"{it['id']} ratio": it["ratio"] for it in rows if it.get("ratio") is not None}
+
+
+def failover() -> dict[str, float]:
+    text = output(binary(), "bench", "--cluster-only")
+    return {"failover": float(re.findall(r"kill -9 .* median (\d+) ms", text)[0])}
 
 
 def renewals(program: str, count: int, peak: float) -> dict[str, float]:
@@ -120,16 +123,16 @@ def cards(program: str, count: int) -> dict[str, float]:
     }
 
 
-def history(program: str, count: int) -> dict[str, float]:
+def history(count: int) -> dict[str, float]:
     script = Path(__file__).with_name("bench_operations.py")
-    text = output(sys.executable, script, "history", "--payments", count, SUNNY_BIN=program)
+    text = output(sys.executable, script, "history", "--payments", count)
     lines = re.findall(r"(?m)^(.+): (\d+) payments a second", text)
     return {f"{name} of payments": float(rate) for name, rate in lines}
 
 
 def cell(values: list[float], unit: str) -> str:
     if not values:
-        return "none"
+        return "not measured"
     digits = 0 if statistics.median(values) >= 20 else 2
     median, least, most = (f"{f(values):,.{digits}f}" for f in (statistics.median, min, max))
     return f"{median} {unit}".strip() + (f" ({least} to {most})" if len(values) > 1 else "")
@@ -187,7 +190,10 @@ def main() -> None:
             print(f"round {number} of {options.rounds}: {program}", file=sys.stderr)
             found = payments(program)
             found |= renewals(program, options.renewals, found[PEAK])
-            found |= cards(program, options.cards) | history(program, options.stored)
+            found |= cards(program, options.cards)
+            # These need this build's laboratory and configuration keys.
+            if program == binary():
+                found |= failover() | history(options.stored)
             for name, value in found.items():
                 figures[name].append(value)
     found_tables = tables(results, options)
