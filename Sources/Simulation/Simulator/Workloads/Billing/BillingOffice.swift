@@ -62,7 +62,8 @@ final class BillingOffice {
         let isDone = try run.gateway.run(forCalm: .seconds(180)) { client.openCount == 0 }
         guard !isDone else { return }
         throw WorldFailure.violated(
-            "P7 a request of \(client.name) hangs", elapsed: run.world.elapsed)
+            "P7 a request of \(client.name) hangs, last \(client.lastRetry)",
+            elapsed: run.world.elapsed)
     }
 
     func ask(_ path: String, _ form: String, key: String? = nil) throws -> JSONText {
@@ -148,7 +149,9 @@ final class BillingOffice {
             let held = books.invoices.filter { $0.collection == .held }
             let checks = BillingChecks(books, money, self)
             if !held.isEmpty { try confirmRestores() }
-            for invoice in held { release(invoice, isCharged: checks.isCharged(invoice)) }
+            for invoice in held {
+                release(invoice, isCharged: checks.isCharged(invoice), isInWindow: isOpen)
+            }
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
             if isOver || dayCount >= Self.doubtDayCountMax { settledCount = restoreCount }
@@ -197,13 +200,13 @@ final class BillingOffice {
         return money.payments.contains { $0.id == invoice.payment && $0.amountReceived > 0 }
     }
 
-    private func release(_ invoice: Invoice, isCharged: Bool) {
+    private func release(_ invoice: Invoice, isCharged: Bool, isInWindow: Bool) {
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
         let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
         if action == "pay", !isCharged { requestCounts["\(invoice.customer)", default: 0] += 1 }
         let form = isCharged ? "paid_out_of_band=true" : ""
-        client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form)
+        client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form, isInWindow: isInWindow)
     }
 
     // MARK: The end

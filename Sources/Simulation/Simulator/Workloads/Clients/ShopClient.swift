@@ -14,6 +14,8 @@ final class ShopClient {
     var retried = [429, 503]
     private var keyCount = 0
     private(set) var openCount = 0
+    /// The last request that it has had to repeat, and why.
+    private(set) var lastRetry = "none"
     /// Called for each new request. Its result gets the status of each try: nil if it is repeated.
     var watch: (_ path: String, _ key: String?) -> (Int?) -> Void = { _, _ in { _ in } }
 
@@ -60,9 +62,12 @@ final class ShopClient {
         }
     }
 
-    /// - Parameter key: nil for a new idempotency key.
+    /// - Parameters:
+    ///   - key: nil for a new idempotency key.
+    ///   - isInWindow: whether it may meet a lost attempt while a window of doubt is open.
     func send(
         _ method: String, _ path: String, _ parameters: String, key: String? = nil,
+        isInWindow: Bool = false,
         _ answered: @escaping (JSONText) -> Void = { _ in }
     ) {
         keyCount += 1
@@ -84,7 +89,8 @@ final class ShopClient {
         var isInDoubt = false
         send(message) { [self] status in
             tried(status)
-            guard status == nil, needsOutcome, !isInDoubt, copyCount < gateway.copyCount,
+            guard status == nil, needsOutcome, !isInDoubt,
+                isInWindow || copyCount < gateway.copyCount,
                 gateway.calmTime > end
             else { return }
             isInDoubt = true
@@ -112,6 +118,8 @@ final class ShopClient {
     ) {
         gateway.ask(gateway.pickNode(&random), message) { [self] response, _ in
             guard let response, !asksForRetry(response) else {
+                let reason = response.flatMap { JSONText($0.body)?["error"]?["message"]?.text }
+                lastRetry = "\(message.method) \(message.path): \(reason ?? "no answer")"
                 tried(nil)
                 return gateway.schedule(after: .milliseconds(700)) {
                     self.send(message, tried, answered)
