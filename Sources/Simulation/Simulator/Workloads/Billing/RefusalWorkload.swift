@@ -46,7 +46,9 @@ final class RefusalWorkload: Workload {
         // A lift at another link ends no stop.
         try live(under: faults[0], lifting: bank?.link.name)
         try run.desk.wait("the return's invoice") {
-            try payers.hasLostWork || office.readAll().invoices.contains(where: \.lines.isEmpty)
+            if payers.hasLostWork { return true }
+            let books = try office.readAll()
+            return books.invoices.contains(where: \.lines.isEmpty) || payers.giveUpDebit(in: books)
         }
         if plan.isAimed {
             _ = try run.operations.backUp()

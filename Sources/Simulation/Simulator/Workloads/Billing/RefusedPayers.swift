@@ -46,6 +46,7 @@ final class RefusedPayers {
     /// The host's last row from before the operator's lift.
     private var liftRow = Int64.max
     private var payers: [Payer] = []
+    private var hasLostDebit = false
     private var recoveries: [(path: String, form: String)] = []
 
     /// No other workload pays with these, as a stop holds for all customers of a merchant.
@@ -60,10 +61,19 @@ final class RefusedPayers {
 
     var amounts: [Int64] { payers.map(\.amount) }
 
-    /// Whether a restore may have lost a payer's step. The stops and the money hold even then.
+    /// Whether a payer's step may be lost. The stops and the money hold even then.
     var hasLostWork: Bool {
-        office.run.operations.isRestoring
+        office.run.operations.isRestoring || hasLostDebit
             || office.run.operations.restoreCount > losslessRestoreCount
+    }
+
+    /// Whether a fault has ended the debit before it reached the bank, so that none comes back.
+    func giveUpDebit(in books: BillingBooks) -> Bool {
+        guard !office.isUndisturbed, let payer = payers.first(where: { $0.way == .returnedDebit }),
+            let first = bills(of: payer, books).first
+        else { return false }
+        hasLostDebit = first.paidAt == nil && first.obstacle == .failed(.processingError)
+        return hasLostDebit
     }
 
     func areStopped(in money: Books) -> Bool {
