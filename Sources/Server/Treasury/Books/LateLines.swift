@@ -123,14 +123,22 @@ extension Payment {
             return disputes.contains { -$0.amount == found.money?.amount.minorUnits }
         }
         // The notice of a surplus's refund has overtaken that credit. Its line books the refund.
-        if found.kind == .state || found.kind == .missingWithUs,
-            found.id.hasPrefix(ClearingBreak.prefix(ofRefundsOf: id)),
-            surpluses.contains(where: { -$0.amount.minorUnits == found.money?.amount.minorUnits })
+        if found.id.hasPrefix(ClearingBreak.prefix(ofRefundsOf: id)),
+            surpluses.contains(where: { explains(found, by: $0) })
         {
             return true
         }
         return refunds.contains { refund in
             refund.processorID.map { ClearingBreak.id(ofRefund: $0, in: id) } == found.id
         }
+    }
+
+    /// The break does not name its credit, so other credits of that amount have to be excluded.
+    private func explains(_ found: ClearingBreak, by surplus: Surplus) -> Bool {
+        guard -surplus.amount.minorUnits == found.money?.amount.minorUnits else { return false }
+        guard found.kind == .missingWithUs else { return found.kind == .state }
+        let attempt = attempts[surplus.attempt]
+        return attempt.trace.link == found.source && attempt.captured == 0
+            && surplus.ledger.first.map { $0.at >= found.since } == true
     }
 }
