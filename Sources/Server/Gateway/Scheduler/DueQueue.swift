@@ -168,7 +168,7 @@ package struct DueQueue: Sendable {
         let share = max(1, Self.runningCountMax / max(2, turns.count))
         let admitsTests = testRunningCount < Self.testRunningCountMax
         let place = turns.firstIndex {
-            running[$0, default: 0] < share && ($0.isLive || admitsTests)
+            ($0.isLive || admitsTests) && running[$0, default: 0] < share
         }
         guard let place else { return nil }
         let merchant = turns.remove(at: place)
