@@ -71,9 +71,8 @@ struct BillingChecks {
                 strays.append("P2 the charge of \(invoice.id) was refunded: \(charge.story)")
             }
             // A host takes the retry of a merchant's request that a further restore has lost.
-            let mayBeRetried =
-                office.run.operations.restoreCount > 1 && office.released.contains(invoice.id)
-            if mayBeRetried, charge.kind == nil, charge.refunded == charge.captured { continue }
+            let isUndone = charge.kind == nil && charge.refunded == charge.captured
+            if isUndone, office.mayRepeat(invoice.id) { continue }
             charges[invoice.subject, default: []].append(charge)
         }
     }

@@ -22,6 +22,8 @@ final class BillingOffice {
     /// Names further work that a rest waits for.
     var obstacle: (BillingBooks) -> String? = { _ in nil }
     private(set) var released: Set<InvoiceID> = []
+    /// The number of restores before the merchant's first attempt to charge a held invoice.
+    private var chargedAfter: [InvoiceID: Int] = [:]
     /// The merchant's own attempts to pay held invoices, by their customers.
     private(set) var requestCounts: [String: Int] = [:]
     private(set) var counts: [String: Int] = [:]
@@ -149,8 +151,9 @@ final class BillingOffice {
             let held = books.invoices.filter { $0.collection == .held }
             let checks = BillingChecks(books, money, self)
             if !held.isEmpty { try confirmRestores() }
+            let isInWindow = try isOpen && !held.isEmpty && !run.operations.doubts().isEmpty
             for invoice in held {
-                release(invoice, isCharged: checks.isCharged(invoice), isInWindow: isOpen)
+                release(invoice, isCharged: checks.isCharged(invoice), isInWindow: isInWindow)
             }
             dayCount += 1
             let isOver = !isOpen && held.isEmpty && books.unfinished(isInDoubt: false) == nil
@@ -191,11 +194,16 @@ final class BillingOffice {
         }
     }
 
+    /// Whether a restore may have lost the merchant's request to charge a held invoice.
+    func mayRepeat(_ id: InvoiceID) -> Bool {
+        chargedAfter[id].map { $0 < run.operations.restoreCount } ?? false
+    }
+
     /// Whether the invoice of an adopted charge has a charge of its own too.
     private func isRepeated(_ adopted: String, in money: Books) -> Bool {
         let attempt = money.payments.first { "\($0.id)" == adopted }?.attempts.last
         guard let invoice = attempt.flatMap({ witness.invoicesByAttempt[$0.trace.reference] }),
-            released.contains(invoice.id)
+            mayRepeat(invoice.id)
         else { return false }
         return money.payments.contains { $0.id == invoice.payment && $0.amountReceived > 0 }
     }
@@ -204,7 +212,10 @@ final class BillingOffice {
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
         let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
-        if action == "pay", !isCharged { requestCounts["\(invoice.customer)", default: 0] += 1 }
+        if action == "pay", !isCharged {
+            requestCounts["\(invoice.customer)", default: 0] += 1
+            chargedAfter[invoice.id] = chargedAfter[invoice.id] ?? run.operations.restoreCount
+        }
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form, isInWindow: isInWindow)
     }

@@ -61,9 +61,9 @@ final class RefusedPayers {
 
     var amounts: [Int64] { payers.map(\.amount) }
 
-    /// Whether a payer's step may be lost. The stops and the money hold even then.
+    /// Whether a restore may have lost a payer's step. The stops and the money hold even then.
     var hasLostWork: Bool {
-        office.run.operations.isRestoring || hasLostDebit
+        office.run.operations.isRestoring
             || office.run.operations.restoreCount > losslessRestoreCount
     }
 
@@ -154,6 +154,7 @@ final class RefusedPayers {
                     "/v1/setup_intents",
                     "customer=\(payer.customer)&payment_method=\(payer.method)&confirm=true"
                         + "&payment_method_types[]=card")
+            case .returnedDebit where hasLostDebit: break
             case .newDefault, .returnedDebit:
                 let card = try attach("visa", to: payer.customer)
                 recover(path, "default_payment_method=\(card)")
@@ -295,7 +296,8 @@ final class RefusedPayers {
     private func expect(_ isKept: Bool, _ payer: Payer, _ fault: String) {
         // A step's declines of other customers count for the payers' new card too.
         let isBarred = office.run.scenario.has(.acquirerDeclining) && office.witness.isLimitReached
-        guard !isKept, !hasLostWork, !isBarred else { return }
+        let isLost = hasLostWork || hasLostDebit && payer.way == .returnedDebit
+        guard !isKept, !isLost, !isBarred else { return }
         violations.append("P9 \(payer.subscription) (\(payer.way.rawValue)) \(fault)")
     }
 }
