@@ -1,4 +1,4 @@
-about: A second restore loses the payment of a held invoice, whose retry is a double.
+about: A second restore loses the payment of a held invoice, which its merchant retries.
 expect: 'Every invariant holds, and everything settles.'
 seed: 204724
 cluster:

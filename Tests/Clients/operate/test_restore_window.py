@@ -8,7 +8,7 @@ import stripe
 from support.made_cluster import free_ports
 from support.processor_books import cluster_at
 from support.processors import running_processor
-from support.restores import lost_after, opened
+from support.restores import adopt_line, lost_after, opened
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 
@@ -72,6 +72,53 @@ def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: 
     assert "\nsunny_restore_doubts 0\n" in copy.read("/metrics")
     resolve_repetition(copy, repeated.id)
     copy.assert_reconciled()
+
+
+def test_the_retry_of_a_lost_request_to_pay_waits_for_a_hosts_file(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1 = original.v1
+    payer = v1.customers.create({"source": "tok_visa"}).id
+
+    def finalized(amount: int) -> str:
+        invoice = v1.invoices.create({"customer": payer, "currency": "usd"}).id
+        item = {"customer": payer, "invoice": invoice, "amount": amount, "currency": "usd"}
+        v1.invoice_items.create(item)
+        return v1.invoices.finalize_invoice(invoice, {"auto_advance": False}).id
+
+    lost, unpaid, other = (finalized(amount) for amount in (1000, 2000, 4000))
+    key = {"idempotency_key": "pay"}
+    copy = lost_after(original, lambda: v1.invoices.pay(lost, {}, key))
+    opened(copy)
+    copy.await_all_ready()
+    v1 = copy.v1
+
+    def assert_refused() -> None:
+        with pytest.raises(stripe.InvalidRequestError) as refusal:
+            v1.invoices.pay(lost, {}, key)
+        assert refusal.value.code == "restore_in_doubt"
+
+    assert_refused()
+    card = v1.payment_methods.attach("pm_card_amex", {"customer": payer}).id
+    assert v1.invoices.pay(unpaid, {"payment_method": card}).status == "paid"
+    assert v1.invoices.pay(finalized(3000)).status == "paid"
+
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: closers(copy)["acquirer"] == "records")
+    assert_refused()
+    adopt_line(copy, 1000)
+
+    def pay_other() -> str:
+        try:
+            return v1.invoices.pay(other).status
+        except stripe.InvalidRequestError as error:
+            raise AssertionError(error.code) from error
+
+    assert eventually(pay_other) == "paid"
+    # The sale's line has no card digits, so only the merchant can tell whose it is.
+    assert_refused()
+    assert v1.invoices.pay(lost, {"paid_out_of_band": True}, key).status == "paid"
+    amounts = [it.amount_received for it in v1.payment_intents.list() if it.amount_received]
+    assert sorted(amounts) == [1000, 2000, 3000, 4000]
 
 
 def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(

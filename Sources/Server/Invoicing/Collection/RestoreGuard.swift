@@ -93,6 +93,44 @@ actor RestoreGuard: LoopActor {
         return await refusesDebts(of: session.owner, in: currency, doubt)
     }
 
+    /// Whether a request to pay may be the retry of one that a host has charged. A processor would
+    /// know it by its key.
+    func mayRepeatRequest(for invoice: Invoice) async -> Bool {
+        let owner = invoice.owner
+        guard case .requested(let attempt) = invoice.collection, invoice.testClock == nil,
+            let doubt = shard.window.newest(isLive: owner.isLive),
+            invoice.earliestCharge < doubt.end,
+            shard.clock.now(isLive: owner.isLive)
+                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
+        else { return false }
+        if let id = attempt.method, let method = await shard.replica.method(id),
+            method.instrument.card == nil || method.created >= doubt.end
+        {
+            return false
+        }
+        let awaitsFiles = shard.window.open.contains {
+            $0.mayLackAttempts(isLive: owner.isLive) && $0.kind != .books && $0.kind != .statements
+        }
+        if awaitsFiles { return true }
+        if await hasLinesWithoutMerchant(doubt) { return true }
+        // The merchant of a held invoice has been told to compare it with the adopted sales.
+        return invoice.interrupted == .held ? false : await hasSaleWithoutCard(like: invoice, doubt)
+    }
+
+    /// No attempt can claim such a sale.
+    private func hasSaleWithoutCard(like invoice: Invoice, _ doubt: Doubt) async -> Bool {
+        let rule = RepeatRule(for: .invoice, age: .old, awaitsRecords: false)
+        let own = ChargeClues(
+            owner: invoice.owner,
+            amount: Money(minorUnits: invoice.amountDue, currency: invoice.currency),
+            time: min(invoice.earliestCharge, doubt.from))
+        let sale = await LostCharges(shard).firstUnclaimedSale(of: invoice.owner) {
+            $0.digits == nil && own.likeness(to: $0) == .amount
+                && rule.verdict(on: own, among: [$0]) == .hold(.unclaimed, $0)
+        }
+        return sale != nil
+    }
+
     /// For a draft with all its customer's credits, as the original would have finalized it.
     func lostCharge(of draft: Invoice, paying method: PaymentMethodID?) async -> LostCharge {
         let owner = draft.owner

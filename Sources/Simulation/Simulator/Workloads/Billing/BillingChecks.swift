@@ -70,9 +70,6 @@ struct BillingChecks {
             if office.isUndisturbed || isNamed, charge.refunded > 0 {
                 strays.append("P2 the charge of \(invoice.id) was refunded: \(charge.story)")
             }
-            // A host takes the retry of a merchant's request that a further restore has lost.
-            let isUndone = charge.kind == nil && charge.refunded == charge.captured
-            if isUndone, office.mayRepeat(invoice.id) { continue }
             charges[invoice.subject, default: []].append(charge)
         }
     }

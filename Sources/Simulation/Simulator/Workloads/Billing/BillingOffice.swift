@@ -22,8 +22,6 @@ final class BillingOffice {
     /// Names further work that a rest waits for.
     var obstacle: (BillingBooks) -> String? = { _ in nil }
     private(set) var released: Set<InvoiceID> = []
-    /// The number of restores before the merchant's first attempt to charge a held invoice.
-    private var chargedAfter: [InvoiceID: Int] = [:]
     /// The merchant's own attempts to pay held invoices, by their customers.
     private(set) var requestCounts: [String: Int] = [:]
     private(set) var counts: [String: Int] = [:]
@@ -181,41 +179,22 @@ final class BillingOffice {
     }
 
     /// A held invoice that is paid after all looks like the double of each unclaimed sale with its
-    /// amount. The merchant has compared them, and has the operator refund only a true double: a
-    /// further restore has lost the request that paid the invoice, and a host has taken its retry.
+    /// amount. The merchant has compared them, and tells the operator to refund none.
     private func clearReleased(in money: Books) throws {
         for found in money.breaks where found.isOfTwoCharges {
             let invoice = money.payments.first { $0.id == found.twin }?.terms.details.invoice
-            guard let invoice, released.contains(invoice), !isRepeated(found.subject, in: money)
-            else { continue }
+            guard let invoice, released.contains(invoice) else { continue }
             _ = try run.desk.operate {
                 try await MoneyOperations($0).ask(.resolve(id: found.id, note: "another period"))
             }
         }
     }
 
-    /// Whether a restore may have lost the merchant's request to charge a held invoice.
-    func mayRepeat(_ id: InvoiceID) -> Bool {
-        chargedAfter[id].map { $0 < run.operations.restoreCount } ?? false
-    }
-
-    /// Whether the invoice of an adopted charge has a charge of its own too.
-    private func isRepeated(_ adopted: String, in money: Books) -> Bool {
-        let attempt = money.payments.first { "\($0.id)" == adopted }?.attempts.last
-        guard let invoice = attempt.flatMap({ witness.invoicesByAttempt[$0.trace.reference] }),
-            mayRepeat(invoice.id)
-        else { return false }
-        return money.payments.contains { $0.id == invoice.payment && $0.amountReceived > 0 }
-    }
-
     private func release(_ invoice: Invoice, isCharged: Bool, isInWindow: Bool) {
         count(isCharged ? "held_and_charged" : "held_and_not_charged")
         released.insert(invoice.id)
         let action = isCharged || !debtors.contains(invoice.customer) ? "pay" : "void"
-        if action == "pay", !isCharged {
-            requestCounts["\(invoice.customer)", default: 0] += 1
-            chargedAfter[invoice.id] = chargedAfter[invoice.id] ?? run.operations.restoreCount
-        }
+        if action == "pay", !isCharged { requestCounts["\(invoice.customer)", default: 0] += 1 }
         let form = isCharged ? "paid_out_of_band=true" : ""
         client.send("POST", "/v1/invoices/\(invoice.id)/\(action)", form, isInWindow: isInWindow)
     }
