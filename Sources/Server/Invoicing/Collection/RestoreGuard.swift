@@ -96,39 +96,48 @@ actor RestoreGuard: LoopActor {
     /// Whether a request to pay may be the retry of one that a host has charged. A processor would
     /// know it by its key.
     func mayRepeatRequest(for invoice: Invoice) async -> Bool {
-        let owner = invoice.owner
+        let isLive = invoice.owner.isLive
+        let hosts = shard.window.all.filter {
+            $0.isLive == isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
+        }
         guard case .requested(let attempt) = invoice.collection, invoice.testClock == nil,
-            let doubt = shard.window.newest(isLive: owner.isLive),
+            !hosts.isEmpty, let doubt = shard.window.newest(isLive: isLive),
             invoice.earliestCharge < doubt.end,
-            shard.clock.now(isLive: owner.isLive)
-                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
+            shard.clock.now(isLive: isLive)
+                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds),
+            let method = await method(of: attempt, for: invoice), method.instrument.card != nil,
+            attempt.method == nil || method.created < doubt.end
         else { return false }
-        if let id = attempt.method, let method = await shard.replica.method(id),
-            method.instrument.card == nil || method.created >= doubt.end
-        {
-            return false
-        }
-        let awaitsFiles = shard.window.open.contains {
-            $0.mayLackAttempts(isLive: owner.isLive) && $0.kind != .books && $0.kind != .statements
-        }
-        if awaitsFiles { return true }
+        if hosts.contains(where: { $0.mayLackAttempts(isLive: isLive) }) { return true }
         if await hasLinesWithoutMerchant(doubt) { return true }
         // The merchant of a held invoice has been told to compare it with the adopted sales.
-        return invoice.interrupted == .held ? false : await hasSaleWithoutCard(like: invoice, doubt)
-    }
-
-    /// No attempt can claim such a sale.
-    private func hasSaleWithoutCard(like invoice: Invoice, _ doubt: Doubt) async -> Bool {
+        guard invoice.interrupted != .held, let id = invoice.payment else { return false }
+        let payment = invoice.futurePayment(id)
+        if case .claim = await ruling(on: invoice, payment, method, doubt) { return false }
+        // A line may lack the card's digits, and the default card may have changed.
         let rule = RepeatRule(for: .invoice, age: .old, awaitsRecords: false)
         let own = ChargeClues(
-            owner: invoice.owner,
-            amount: Money(minorUnits: invoice.amountDue, currency: invoice.currency),
+            owner: invoice.owner, amount: payment.terms.amount,
             time: min(invoice.earliestCharge, doubt.from))
         let sale = await LostCharges(shard).firstUnclaimedSale(of: invoice.owner) {
-            $0.digits == nil && own.likeness(to: $0) == .amount
+            own.likeness(to: $0) == .amount
                 && rule.verdict(on: own, among: [$0]) == .hold(.unclaimed, $0)
         }
         return sale != nil
+    }
+
+    private func method(of attempt: InvoiceAttempt, for invoice: Invoice) async -> PaymentMethod? {
+        var ids = [attempt.method, invoice.defaultMethod]
+        if let id = invoice.subscription {
+            ids.append((await shard.replica.stored(id.stem) as Subscription?)?.defaultMethod)
+        }
+        ids.append(await shard.replica.customer(invoice.customer)?.details?.defaultMethod)
+        for case let id? in ids {
+            if let found = await shard.replica.method(id), found.customer == invoice.customer {
+                return found
+            }
+        }
+        return nil
     }
 
     /// For a draft with all its customer's credits, as the original would have finalized it.
