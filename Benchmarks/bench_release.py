@@ -29,10 +29,12 @@ Figures = dict[str, list[float]]
 TABLES = {
     "payments": [
         ("payments a second", PEAK, "", ""),
-        ("the same, to etcd's puts by JSON", f"{PEAK} ratio", "", "1"),
-        ("the same, to etcd's puts by gRPC", f"{PEAK}.grpc ratio", "", ""),
-        ("their p99", f"{PEAK}.p99", "ms", ""),
-        ("the same, to etcd's", f"{PEAK}.p99 ratio", "", "1"),
+        ("etcd's puts a second, by JSON", f"{PEAK} reference", "", ""),
+        ("payments to those puts", f"{PEAK} ratio", "", "1"),
+        ("payments to puts by gRPC", f"{PEAK}.grpc ratio", "", ""),
+        ("p99 of the payments", f"{PEAK}.p99", "ms", ""),
+        ("p99 of the puts by JSON", f"{PEAK}.p99 reference", "ms", ""),
+        ("the payments' p99, to the puts'", f"{PEAK}.p99 ratio", "", "1"),
         ("CPU time of a payment, all processes", "processor.nodes_3", "ms", ""),
         ("the same, to etcd's put", "processor.nodes_3.to_put ratio", "", "1"),
         ("live payments a second", "live", "", ""),
@@ -90,7 +92,11 @@ def payments(program: str) -> dict[str, float]:
     words = "payments --only peak,reads,live,bounds,overload,memory --nodes 3 --connections 64"
     rows = bench(program, *words.split(), "--postgres-scale", 0, "--rounds", 3)["rows"]
     found = {row["id"]: row["figure"]["median"] for row in rows}
-    return found | {f"{it['id']} ratio": it["ratio"] for it in rows if it.get("ratio") is not None}
+    for row in rows:
+        if row.get("ratio") is not None:
+            found[f"{row['id']} ratio"] = row["ratio"]
+            found[f"{row['id']} reference"] = row["reference"]["median"]
+    return found
 
 
 def failover() -> dict[str, float]:
@@ -142,7 +148,7 @@ def version(program: str) -> str:
     return output(program, "version").split()[1]
 
 
-def tables(results: dict[str, Figures], options: argparse.Namespace) -> dict[str, str]:
+def tables(results: dict[str, Figures], rounds: int, options: argparse.Namespace) -> dict[str, str]:
     head = ["measurement", *map(version, results), "goal"]
     found = {}
     for name, rows in TABLES.items():
@@ -157,7 +163,7 @@ def tables(results: dict[str, Figures], options: argparse.Namespace) -> dict[str
     found["setup"] = (
         "| processor | cores | rounds | renewals | cards | stored payments |\n"
         "|---|---|---|---|---|---|\n"
-        f"| {(processor or ['unknown'])[0]} | {os.cpu_count()} | {options.rounds} "
+        f"| {(processor or ['unknown'])[0]} | {os.cpu_count()} | {rounds} "
         f"| {options.renewals:,} | {options.cards:,} | {options.stored:,} |"
     )
     return found
@@ -196,9 +202,10 @@ def main() -> None:
                 found |= failover() | history(options.stored)
             for name, value in found.items():
                 figures[name].append(value)
-    found_tables = tables(results, options)
+        # A run takes hours, and one that is interrupted keeps its whole rounds.
+        found_tables = tables(results, number, options)
+        write(found_tables)
     print(*found_tables.values(), sep="\n\n")
-    write(found_tables)
 
 
 if __name__ == "__main__":
