@@ -3,8 +3,8 @@
     make bench-release ARGS="--against PATH"
 
 PATH is the optimized `sunny` of the last release, as `make upgrade` builds it. Both programs take
-turns in each round, so that they meet the same machine. On two cores, a round of both programs takes
-half an hour with 20,000 renewals and 50,000 cards. The defaults are five times as large.
+turns in each round, so that they meet the same machine. On two cores, a round of both takes half an
+hour with 20,000 renewals and 50,000 cards. The defaults are five times as large.
 """
 
 import argparse
