@@ -15,6 +15,7 @@ export class Controller {
   private readonly dialog = document.createElement("dialog");
   private readonly calls = new Map<number, (outcome: Outcome) => void>();
   private callCount = 0;
+  private hasChallenge = false;
 
   constructor(private gateway: Gateway) {
     this.dialog.className = "StripeDialog";
@@ -23,11 +24,12 @@ export class Controller {
       "max-width": "none", "max-height": "none", padding: "0", border: "0", overflow: "hidden",
       "border-radius": "0.5rem", background: "#fff",
     });
-    // The Escape key closes it.
+    // The Escape key closes it. The event comes with the next paint, when the frame may have begun
+    // another challenge: so the end of one that the frame has closed must cancel nothing.
     this.dialog.addEventListener("close", () => {
       if (this.dialog.open) return;
       setStyle(this.dialog, { display: "none" });
-      this.frame?.send({ kind: "cancel" });
+      if (this.hasChallenge) this.frame?.send({ kind: "cancel" });
     });
   }
 
@@ -55,6 +57,7 @@ export class Controller {
 
   private take(message: FromFrame): void {
     if (message.kind === "loaded") this.dialog.setAttribute("aria-label", message.title);
+    if (message.kind === "dialog") this.hasChallenge = message.isOpen;
     if (message.kind === "dialog" && message.isOpen) {
       setStyle(this.dialog, { display: "block" });
       if (!this.dialog.open) this.dialog.showModal();

@@ -112,6 +112,25 @@ def test_a_challenge_is_refused_closed_and_approved(browser: Browser, demo: Demo
     assert len([path for path in server.asked if path.startswith("/thanks")]) == 1
 
 
+def test_only_the_customers_closing_of_the_dialog_cancels(shop: ShopPage, v1: Any) -> None:
+    # A browser reports a closed dialog with its next paint: here, as the next challenge begins.
+    shop.page.add_init_script(
+        """addEventListener("message", ({data}) => window.isLate && data.isOpen &&
+            document.querySelector("dialog").dispatchEvent(new Event("close")))"""
+    )
+    secret = intent(v1).client_secret
+    shop.open().mount("card")
+    shop.fill("card", ASKS_CARDHOLDER)
+    shop.begin(PAY_BY_CARD, secret)
+    expect(shop.page.locator("dialog")).to_be_visible()
+    shop.run("document.querySelector('dialog').close()")
+    assert shop.result["error"]["code"] == "payment_intent_authentication_failure"
+    shop.run("window.isLate = true")
+    shop.begin(PAY_BY_CARD, secret)
+    shop.answer("approve")
+    assert shop.result["paymentIntent"]["status"] == "succeeded"
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("kind", ["Payment", "Setup"])
 def test_a_card_replaces_a_challenge_that_a_reload_has_left(
