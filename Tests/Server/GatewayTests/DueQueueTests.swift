@@ -150,6 +150,19 @@ private struct DueShard {
         #expect(shard.performed == live)
     }
 
+    @Test("a live merchant's places do not shrink with the number of waiting test merchants")
+    func manyTests() {
+        let tests = (1...200).flatMap { DueShard.items(3, of: $0, isLive: false) }
+        var shard = DueShard(tests + DueShard.items(300, of: 201))
+        shard.queue.beginPass(at: shard.now)
+        while shard.read() {}
+        var liveCount = 0
+        while let item = shard.queue.next() {
+            if item.object.owner?.isLive == true { liveCount += 1 }
+        }
+        #expect(liveCount == DueQueue.runningCountMax - DueQueue.testRunningCountMax)
+    }
+
     @Test("an item that keeps failing is retried ever less often, and at least every 5 minutes")
     func backoff() {
         let items = DueShard.items(1, of: 1)

@@ -95,6 +95,8 @@ package struct DueQueue: Sendable {
     private var running: [Merchant: Int] = [:]
     package private(set) var runningCount = 0
     private var testRunningCount = 0
+    /// Those of `turns` that are in test mode.
+    private var testTurnCount = 0
     /// Queued and running items.
     private var known: Set<Item> = []
     private var failing: [Item: (since: MonotonicInstant, retry: MonotonicInstant)] = [:]
@@ -165,10 +167,14 @@ package struct DueQueue: Sendable {
     /// so that slow ones do not take all places.
     package mutating func next() -> Item? {
         guard runningCount < Self.runningCountMax else { return nil }
-        let share = max(1, Self.runningCountMax / max(2, turns.count))
+        func share(among count: Int) -> Int { max(1, Self.runningCountMax / max(2, count)) }
+        // For live work, all of test mode counts as one merchant.
+        let liveShare = share(among: turns.count - max(0, testTurnCount - 1))
+        let testShare = share(among: turns.count)
         let admitsTests = testRunningCount < Self.testRunningCountMax
         let place = turns.firstIndex {
-            ($0.isLive || admitsTests) && running[$0, default: 0] < share
+            ($0.isLive || admitsTests)
+                && running[$0, default: 0] < ($0.isLive ? liveShare : testShare)
         }
         guard let place else { return nil }
         let merchant = turns.remove(at: place)
@@ -177,6 +183,7 @@ package struct DueQueue: Sendable {
             turns.append(merchant)
         } else {
             queued[merchant] = nil
+            if !merchant.isLive { testTurnCount -= 1 }
         }
         running[merchant, default: 0] += 1
         runningCount += 1
@@ -203,7 +210,10 @@ package struct DueQueue: Sendable {
 
     private mutating func add(_ item: Item) {
         guard known.insert(item).inserted else { return }
-        if queued[item.merchant] == nil { turns.append(item.merchant) }
+        if queued[item.merchant] == nil {
+            turns.append(item.merchant)
+            if !item.merchant.isLive { testTurnCount += 1 }
+        }
         queued[item.merchant, default: []].append(item)
     }
 }
