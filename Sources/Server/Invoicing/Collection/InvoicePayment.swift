@@ -46,13 +46,21 @@ struct InvoicePayment {
     ) async -> PaymentMethodSnapshot? {
         guard invoice.reason == .creation || invoice.reason == .update, invoice.status == .open,
             // The claim for a returned debit has no lines.
-            invoice.collection == .none, !invoice.lines.isEmpty
+            invoice.collection == .none, !invoice.lines.isEmpty,
+            let method = await method(for: invoice, subscription)
         else { return nil }
+        return MethodRefusal(of: method.instrument, under: terms) == nil ? method.snapshot : nil
+    }
+
+    /// The first that is attached, of the named method and the defaults.
+    func method(
+        _ named: PaymentMethodID? = nil, for invoice: Invoice, _ subscription: Subscription?
+    ) async -> PaymentMethod? {
         let fallback = await shard.replica.customer(invoice.customer)?.details?.defaultMethod
-        for case let id? in [invoice.defaultMethod, subscription?.defaultMethod, fallback] {
-            guard let method = await shard.replica.method(id), method.customer == invoice.customer
-            else { continue }
-            return MethodRefusal(of: method.instrument, under: terms) == nil ? method.snapshot : nil
+        for case let id? in [named, invoice.defaultMethod, subscription?.defaultMethod, fallback] {
+            if let found = await shard.replica.method(id), found.customer == invoice.customer {
+                return found
+            }
         }
         return nil
     }

@@ -127,17 +127,9 @@ actor RestoreGuard: LoopActor {
     }
 
     private func method(of attempt: InvoiceAttempt, for invoice: Invoice) async -> PaymentMethod? {
-        var ids = [attempt.method, invoice.defaultMethod]
-        if let id = invoice.subscription {
-            ids.append((await shard.replica.stored(id.stem) as Subscription?)?.defaultMethod)
-        }
-        ids.append(await shard.replica.customer(invoice.customer)?.details?.defaultMethod)
-        for case let id? in ids {
-            if let found = await shard.replica.method(id), found.customer == invoice.customer {
-                return found
-            }
-        }
-        return nil
+        var subscription: Subscription?
+        if let id = invoice.subscription { subscription = await shard.replica.stored(id.stem) }
+        return await InvoicePayment(shard).method(attempt.method, for: invoice, subscription)
     }
 
     /// For a draft with all its customer's credits, as the original would have finalized it.
