@@ -14,7 +14,12 @@ extension ClusterNode {
     /// Changes within this go into one report.
     private static let reportPause = Duration.milliseconds(100)
 
-    func scheduleReports() {
+    func startReports() {
+        budget.onLoop { $0.observeJobs { [weak self] in self?.onLoop { $0.reportSoon() } } }
+        scheduleReports()
+    }
+
+    private func scheduleReports() {
         loop.schedule(after: Self.reportInterval) { [self] in
             onLoop { node in
                 guard !node.isStopped else { return }
@@ -29,7 +34,7 @@ extension ClusterNode {
         for member in connections?.onLoop({ $0.connected }) ?? [] { report(to: member) }
     }
 
-    /// Sends a report soon, as connections have changed.
+    /// Sends a report soon, as connections have changed or a job has begun.
     func reportSoon() {
         guard !isReportDue, !isStopped else { return }
         isReportDue = true
@@ -62,6 +67,7 @@ extension ClusterNode {
                 load: UInt8(clamping: gossip?.ownLoad ?? 0))
             report.activity?.pace = pace.reported
             report.activity?.hasCallers = budget.onLoop { $0.hasOwnCallers }
+            report.activity?.hasJob = budget.onLoop { $0.hasOwnJob }
         }
         return report
     }
@@ -91,6 +97,7 @@ extension ClusterNode {
         }
         peerReports.hear(report, from: member, at: loop.now)
         if report.activity?.hasCallers == true { budget.onLoop { $0.notePeersCallers() } }
+        if report.activity?.hasJob == true { budget.onLoop { $0.notePeersJob() } }
         return .answer(ownReport.bytes)
     }
 

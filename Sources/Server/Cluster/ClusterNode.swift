@@ -224,7 +224,7 @@ public actor ClusterNode: LoopActor {
         gossip?.start()
         scheduleBalance()
         scheduleComparison()
-        scheduleReports()
+        startReports()
         scheduleLook()
     }
 

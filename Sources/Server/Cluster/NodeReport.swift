@@ -46,6 +46,8 @@ package struct NodeReport: Hashable, Sendable {
         package var pace: Pace?
         /// Whether requests have reached it lately. Sent behind the pace.
         package var hasCallers = false
+        /// Whether it has lately run a large job beside callers.
+        package var hasJob = false
 
         package init(steadyMilliseconds: UInt32, load: UInt8) {
             self.steadyMilliseconds = steadyMilliseconds
@@ -75,7 +77,9 @@ package struct NodeReport: Hashable, Sendable {
         if let activity {
             writer.fields(Self.activityTag, UInt64(activity.steadyMilliseconds), activity.load)
             if let pace = activity.pace { writer.fields(pace.rawValue) }
-            if activity.pace != nil, activity.hasCallers { writer.fields(true) }
+            if activity.pace != nil, activity.hasCallers || activity.hasJob {
+                writer.fields(activity.hasCallers, activity.hasJob)
+            }
         }
         return writer.bytes
     }
@@ -106,5 +110,6 @@ package struct NodeReport: Hashable, Sendable {
             steadyMilliseconds: try reader.readInteger(UInt32.self), load: try reader.field())
         if reader.remainingCount > 0 { activity?.pace = Pace(rawValue: try reader.readByte()) }
         if reader.remainingCount > 0 { activity?.hasCallers = try reader.readByte() == 1 }
+        if reader.remainingCount > 0 { activity?.hasJob = try reader.readByte() == 1 }
     }
 }

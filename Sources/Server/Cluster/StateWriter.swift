@@ -94,6 +94,9 @@ extension ShardHost: WrittenBack {
 /// Writes the shards' changes to the state store, many in one transaction, and lets the journal
 /// drop what a synced checkpoint covers.
 ///
+/// Beside a large job, it writes in each `WriteTurn`: small writes delay callers less. At the peak
+/// of payments they would cost a tenth more processor time.
+///
 /// When its disk is full, the store keeps what it has. The shards reject new proposals until a
 /// write succeeds, which is tried twice a second; the journal has everything meanwhile.
 public actor StateWriter: LoopActor {
@@ -122,6 +125,8 @@ public actor StateWriter: LoopActor {
     private let store: StateStore
     private let worker: any BlockingWorker
     private let halt: any NodeHalt
+    private let budget: WorkBudget
+    private let writeTurn: WriteTurn
     private let options: Options
     private var shards: [any WrittenBack] = []
     /// Indexes in `shards` of those that changed, in the order of their changes.
@@ -154,16 +159,16 @@ public actor StateWriter: LoopActor {
     static let fullPause = Duration.milliseconds(500)
 
     public init(
-        loop: any NodeLoop, store: StateStore, worker: any BlockingWorker, halt: any NodeHalt,
+        node: ClusterNode, store: StateStore, worker: any BlockingWorker, halt: any NodeHalt,
         options: Options = Options()
     ) {
-        self.loop = loop
+        (loop, budget, writeTurn) = (node.loop, node.budget, WriteTurn(of: node.seat.member))
         self.store = store
         self.worker = worker
         self.halt = halt
         self.options = options
-        lastCheckpoint = loop.now
-        changedSince = loop.now
+        lastCheckpoint = node.loop.now
+        changedSince = node.loop.now
     }
 
     /// Adds a shard; `written` is the index of its stored state.
@@ -215,8 +220,10 @@ public actor StateWriter: LoopActor {
         let pause =
             if isResting {
                 max(.zero, lastCheckpoint + options.checkpointInterval - loop.now)
+            } else if !hasRoom {
+                Self.fullPause
             } else {
-                hasRoom ? Self.lookInterval : Self.fullPause
+                budget.hasJob ? writeTurn.pause(at: loop.wallTime) : Self.lookInterval
             }
         timer = loop.schedule(after: pause) { [self] in onLoop { $0.tick() } }
     }
@@ -248,7 +255,7 @@ public actor StateWriter: LoopActor {
     private var isWriteDue: Bool {
         guard hasRoom else { return true }
         guard !changed.isEmpty else { return false }
-        return loop.now - changedSince >= options.interval
+        return budget.hasJob || loop.now - changedSince >= options.interval
             || changed.reduce(0) { $0 + shards[$1].changedCount } >= options.changedCountMax
     }
 

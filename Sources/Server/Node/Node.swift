@@ -98,12 +98,12 @@ public actor Node: LoopActor {
         damagedShardCounts = (covering.count, start.recovering.count)
         (loop, store, random) = (environment.loop, environment.store, environment.random)
         (self.journal, self.metrics) = (journal, metrics)
-        writer = StateWriter(
-            loop: loop, store: store, worker: environment.writeWorker,
-            halt: environment.halt, options: configuration.writing)
         let parts = HostParts(recovery, configuration, seat, environment)
         let cluster = parts.node
         self.cluster = cluster
+        writer = StateWriter(
+            node: cluster, store: store, worker: environment.writeWorker,
+            halt: environment.halt, options: configuration.writing)
         pages = PeerPages(cluster, mark: stored.restoreMark)
         let meta: Replica<TopologyMachine> = parts.replica(ClusterNode.metaGroup)
         keeper = TopologyKeeper(replica: meta, node: cluster, plan: configuration.plan, loop: loop)

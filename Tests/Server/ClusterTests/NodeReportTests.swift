@@ -38,6 +38,18 @@ private func report(
         #expect(try NodeReport(Array(report().bytes.dropLast())).settings == [])
     }
 
+    @Test("a report carries callers and a job, each without the other")
+    func work() throws {
+        for (hasCallers, hasJob) in [(false, false), (true, false), (false, true), (true, true)] {
+            var told = report()
+            told.activity = NodeReport.Activity(steadyMilliseconds: 1, load: 0)
+            told.activity?.pace = .ordinary
+            told.activity?.hasCallers = hasCallers
+            told.activity?.hasJob = hasJob
+            #expect(try NodeReport(told.bytes).activity == told.activity)
+        }
+    }
+
     @Test("what was heard long ago, or of a member that is gone, counts no more")
     func words() {
         var reports = PeerReports()

@@ -85,6 +85,53 @@ private struct LoadedNode {
         #expect(node.run(seconds: 3) { _ in 170 } > WorkPace.firstRate)
     }
 
+    @Test("only work that lasts, above the floor and beside callers, is a large job")
+    func largeJobs() {
+        var node = LoadedNode()
+        node.run(seconds: 2, works: false) { _ in 2 }
+        node.pace.spend(1000, at: node.now)
+        node.run(seconds: 2, works: false) { _ in 2 }
+        #expect(node.pace.jobSeenAt == nil)
+        node.run(seconds: 2) { _ in 2 }
+        #expect(node.pace.jobSeenAt.map { node.now - $0 <= WorkPace.period } == true)
+
+        // A job at the floor, as at the peak of payments, and one in an idle cluster.
+        for isIdle in [false, true] {
+            var (pace, now) = (WorkPace(at: node.now), node.now)
+            for _ in 0..<2000 {
+                now = now + .milliseconds(1)
+                if !isIdle {
+                    pace.noteCaller(at: now)
+                    pace.hold(at: now)
+                }
+                pace.spend(pace.allowance(at: now, isAwaited: true), at: now)
+            }
+            #expect(pace.jobSeenAt == nil)
+        }
+    }
+
+    @Test(
+        "members in a row write at different moments, whatever the clock says",
+        arguments: [1, 4, 1000, UInt64.max - 2], [Int64.min, -1, 0, 1_800_000_000_123, .max])
+    func writeTurns(first: UInt64, milliseconds: Int64) {
+        let (period, time) = (WriteTurn.period, Timestamp(milliseconds: milliseconds))
+        let pauses = (first...first + 2).map {
+            WriteTurn(of: MemberID($0)).pause(at: time).wholeMilliseconds
+        }.sorted()
+        #expect(pauses[0] >= period / 4 && pauses[2] < period * 5 / 4)
+        let gaps = [pauses[1] - pauses[0], pauses[2] - pauses[1], pauses[0] + period - pauses[2]]
+        #expect(gaps.allSatisfy { $0 > period / 5 })
+    }
+
+    @Test("a member's moment does not drift with the time that its writes take")
+    func steadyTurns() {
+        let turn = WriteTurn(of: MemberID(2))
+        let moments = (Int64(0)..<1000).map {
+            ($0 + turn.pause(at: Timestamp(milliseconds: $0)).wholeMilliseconds) % WriteTurn.period
+        }
+        #expect(Set(moments).count == 1)
+    }
+
     private func begun(in turns: inout WorkTurns, stepCount: Int) -> [WorkTurns.Ticket] {
         (0..<stepCount).compactMap { _ in turns.deal() }
     }

@@ -167,7 +167,7 @@ final class ShardMember {
         options.interval = .milliseconds(100)
         options.checkpointInterval = .milliseconds(100)
         let writer = StateWriter(
-            loop: loop, store: store, worker: incarnation.makeWorker(), halt: incarnation.halt,
+            node: node, store: store, worker: incarnation.makeWorker(), halt: incarnation.halt,
             options: options)
         let host = replica.host
         parts = Parts(

@@ -22,6 +22,10 @@ package actor WorkBudget: LoopActor {
     private var probes: [MemberID: (group: GroupID, index: LogIndex, at: MonotonicInstant)] = [:]
     /// The last caller of this node itself.
     private var calledAt: MonotonicInstant?
+    private var peersJobSeenAt: MonotonicInstant?
+    private var jobObserver: (@Sendable () -> Void)?
+    /// Whether the observer knows of the present job.
+    private var isJobAnnounced = false
 
     private static let stepRowCount = 64
     /// An append without an answer is lost by then.
@@ -75,6 +79,8 @@ package actor WorkBudget: LoopActor {
             if let ticket = turns.deal() { waiters.removeValue(forKey: ticket)?.resume() }
         }
         pace.spend(count, at: now)
+        if hasOwnJob, !isJobAnnounced { jobObserver?() }
+        isJobAnnounced = hasOwnJob
         planDeal()
     }
 
@@ -99,6 +105,25 @@ package actor WorkBudget: LoopActor {
 
     /// Of any node. Loop only.
     package nonisolated var hasCallers: Bool { onLoop { $0.pace.hasCallers(at: loop.now) } }
+
+    /// Sets the observer of the start of a large job beside callers.
+    func observeJobs(_ observer: @escaping @Sendable () -> Void) { jobObserver = observer }
+
+    /// A peer runs such a job, whose changes may reach this node.
+    func notePeersJob() { peersJobSeenAt = loop.now }
+
+    /// Since this node's last report, about.
+    var hasOwnJob: Bool {
+        pace.jobSeenAt.map { loop.now - $0 < WorkPace.callerAgeMax / 2 } ?? false
+    }
+
+    /// Of any node. Loop only.
+    package nonisolated var hasJob: Bool {
+        onLoop { budget in
+            budget.hasOwnJob
+                || budget.peersJobSeenAt.map { loop.now - $0 < WorkPace.callerAgeMax } ?? false
+        }
+    }
 
     /// Requests wait, or the store lags. Loop only.
     package nonisolated func hold() { onLoop { $0.pace.hold(at: loop.now) } }

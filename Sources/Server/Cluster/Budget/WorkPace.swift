@@ -60,12 +60,14 @@ package struct WorkPace: Sendable {
     /// Some dozen commits of a lightly loaded shard.
     package static let period = Duration.milliseconds(200)
     private static let sampleCountMin = 4
-    private static let slowFactor = 1.5
+    private static let slowFactor = 1.3
     /// In seconds. Shorter delays are the noise of a thread's wake-up.
-    private static let slowMargin = 0.000_5
+    private static let slowMargin = 0.000_2
     private static let (fall, rise) = (0.8, 1.1)
     /// Twice the time between two reports of a peer's callers.
     package static let callerAgeMax = Duration.seconds(10)
+    /// Shorter work, as most routine work is, does not count as a large job.
+    private static let jobPeriodCountMin = 3
     private static let holdTime = Duration.milliseconds(100)
 
     private var rate = firstRate
@@ -79,6 +81,10 @@ package struct WorkPace: Sendable {
     private var spentAt: MonotonicInstant
     private var calledAt: MonotonicInstant?
     private var heldUntil: MonotonicInstant
+    /// The periods in a row that had callers, and work well above the floor.
+    private var busyPeriodCount = 0
+    /// The last time at which a large job ran beside callers.
+    package private(set) var jobSeenAt: MonotonicInstant?
 
     package init(at now: MonotonicInstant) {
         (creditedAt, periodStart, spentAt, heldUntil) = (now, now, now, now)
@@ -136,6 +142,9 @@ package struct WorkPace: Sendable {
         guard now < periodStart || now - periodStart >= Self.period else { return }
         let floorCount = Int(2 * Self.rateMin * (Self.period / .seconds(1)))
         let isQuiet = max(spentCounts.present, spentCounts.previous) <= floorCount
+        let isBusy = spentCounts.present > floorCount && now - spentAt < Self.period
+        busyPeriodCount = isBusy && hasCallers(at: now) ? busyPeriodCount + 1 : 0
+        if busyPeriodCount >= Self.jobPeriodCountMin { jobSeenAt = now }
         var isSlow = false
         for place in meters.indices where meters.values[place].endPeriod(isQuiet: isQuiet) == true {
             isSlow = true

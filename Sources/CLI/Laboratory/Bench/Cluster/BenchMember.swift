@@ -116,7 +116,7 @@ actor BenchMember<Machine: ShardMachine>: BenchMemberService {
             store: store, stored: stored, reader: workers[2], snapshots: snapshots,
             halt: ProcessHalt(), seed: random.next())
         host = replica.host
-        writer = StateWriter(loop: loop, store: store, worker: workers[1], halt: ProcessHalt())
+        writer = StateWriter(node: node, store: store, worker: workers[1], halt: ProcessHalt())
         self.journal = journal
     }
 
