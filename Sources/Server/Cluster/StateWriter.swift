@@ -238,7 +238,7 @@ public actor StateWriter: LoopActor {
         if !isStopped { await beginMoving() }
         // `stop` writes the rest; there must never be two writes at once.
         guard !isStopped, !isWriting else { return }
-        if isWriteDue { await write() }
+        if isWriteDue || (budget.hasJob && !changed.isEmpty) { await write() }
         if store.mayHaveStaleRows { await removeStaleRows() }
         await moveRows()
         if !isStopped, store.hasKeysToScan { await scanKeys() }
@@ -255,7 +255,7 @@ public actor StateWriter: LoopActor {
     private var isWriteDue: Bool {
         guard hasRoom else { return true }
         guard !changed.isEmpty else { return false }
-        return budget.hasJob || loop.now - changedSince >= options.interval
+        return loop.now - changedSince >= options.interval
             || changed.reduce(0) { $0 + shards[$1].changedCount } >= options.changedCountMax
     }
 

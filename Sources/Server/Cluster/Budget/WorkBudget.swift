@@ -47,7 +47,7 @@ package actor WorkBudget: LoopActor {
         let now = loop.now
         guard stepCount > 0, end.map({ now < $0 }) ?? true else { return }
         if turns.isEmpty, pace.allowance(at: now, isAwaited: false) >= stepCount {
-            return pace.spend(stepCount, at: now)
+            return begin(stepCount, at: now)
         }
         let ticket = turns.add(stepCount, for: party)
         planDeal()
@@ -78,10 +78,14 @@ package actor WorkBudget: LoopActor {
             (count, allowance) = (count + 1, allowance - 1)
             if let ticket = turns.deal() { waiters.removeValue(forKey: ticket)?.resume() }
         }
-        pace.spend(count, at: now)
+        begin(count, at: now)
+        planDeal()
+    }
+
+    private func begin(_ stepCount: Int, at now: MonotonicInstant) {
+        pace.spend(stepCount, at: now)
         if hasOwnJob, !isJobAnnounced { jobObserver?() }
         isJobAnnounced = hasOwnJob
-        planDeal()
     }
 
     package var waitingCount: Int { waiters.count }
