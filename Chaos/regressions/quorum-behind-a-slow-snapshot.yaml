@@ -12,7 +12,7 @@ load:
   duration: 10s
   webhooks: false
   workloads:
-    - limits
+    - {kind: limits, case: invoices holds}
 steps:
   - {name: s2, fault: day-end, at: 1650ms}
   - {name: s4, fault: latency, target: follower, by: 360ms, at: 1900ms, for: 3900ms}

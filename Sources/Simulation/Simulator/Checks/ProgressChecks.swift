@@ -1,6 +1,4 @@
 import Chaos
-import Cluster
-import Node
 import Primitives
 
 /// Requires that the shop's good cards pay: after the healing, and under faults that never heal.
@@ -36,17 +34,16 @@ struct ProgressChecks {
         let client = ShopClient(
             run.gateway, origin: WorldBalancer.origin, name: "progress\(firstAmount)")
         client.refusals += [409]
-        var (end, received) = (run.world.elapsed + Self.patience, UInt64(0))
+        var (end, snapshots) = (run.world.elapsed + Self.patience, SlowSnapshots(run))
         var (streak, amount, last) = (0, firstAmount, "no answer")
         while streak < wanted {
             // A copy needs all its nodes to open.
             if run.operations.isRestoring { return run.count("lasting_faults_meet_restore") }
-            if run.world.elapsed >= end {
-                let count = try slowSnapshotByteCount()
-                guard count > received else {
-                    return run.world.fail("P7 payments do not succeed \(when): \(last)")
-                }
-                (end, received) = (run.world.elapsed + Self.patience, count)
+            if run.world.elapsed >= end, try snapshots.haveAdvanced() {
+                end = run.world.elapsed + Self.patience
+            }
+            guard run.world.elapsed < end else {
+                return run.world.fail("P7 payments do not succeed \(when): \(last)")
             }
             amount += 1
             let sale = "amount=\(amount)&currency=usd&confirm=true&payment_method=pm_card_visa"
@@ -58,14 +55,5 @@ struct ProgressChecks {
             _ = try run.world.run(limit: run.world.elapsed + .seconds(2)) { streak > before }
         }
         run.count(wanted > 1 ? "paid_under_lasting_faults" : "paid_after_healing")
-    }
-
-    /// The bytes that have arrived of snapshots in the plan's small pieces. Each piece takes a
-    /// round trip, so a member that the quorum needs may catch up only after minutes.
-    private func slowSnapshotByteCount() throws -> UInt64 {
-        guard run.scenario.cluster.bounds.number("snapshot") != nil else { return 0 }
-        let shards = try run.gateway.nodes.flatMap { try run.gateway.status(of: $0)?.shards ?? [] }
-        return shards.flatMap(\.snapshots).filter { $0.phase == .receiving }
-            .reduce(0) { $0 + $1.byteCount }
     }
 }

@@ -137,7 +137,11 @@ struct PlanRunner {
             try run.desk.wait("the requests in doubt") { gateway.doubtfulRequestCount == 0 }
         }
         if run.scenario.has(.stateBitFlip) { ReplicaChecks(gateway).readBooks() }
-        found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        var (different, snapshots) = ([String](), SlowSnapshots(run))
+        repeat {
+            different = try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        } while try !different.isEmpty && snapshots.haveAdvanced()
+        found += different
         found += try MentionChecks(gateway: gateway).violations()
         world.note("phase: end")
     }
