@@ -118,9 +118,14 @@ final class MoneyWorkload: Workload {
             + (plan.options.flag("lost_order")
                 ? numbers[0] : numbers.randomElement(using: &random)!)
         let payouts = PayoutPlan(owner: MerchantMode(merchant: merchant, isLive: false))
+        // Nobody would clear the hit of a merchant that has no watch.
+        let isWatched = run.scenario.load.workloads.contains {
+            $0.merchant == plan.merchant && $0.options.flag("sanctions")
+        }
+        let holder = isWatched ? SanctionsWatch.holder : "Marlow"
         run.desk.begin {
             _ = try await MoneyOperations($0).change(
-                payouts, schedule: nil, account: (number, SanctionsWatch.holder, nil))
+                payouts, schedule: nil, account: (number, holder, nil))
         }
     }
 
