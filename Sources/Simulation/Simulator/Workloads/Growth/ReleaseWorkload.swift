@@ -80,7 +80,7 @@ final class ReleaseWorkload: Workload {
             if kind == .finish || kind == .rollback { try promote() }
             // These workloads wait for the new version, which a release holds back.
             let isAwaited = run.scenario.load.workloads.contains {
-                [.refusals, .controls, .move, .mail].contains($0.kind)
+                [.refusals, .controls, .move, .mail, .records].contains($0.kind)
             }
             guard run.scenario.has(.upgrade), isAwaited else { return }
             merchants.stop()
