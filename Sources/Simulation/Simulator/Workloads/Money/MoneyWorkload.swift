@@ -118,7 +118,7 @@ final class MoneyWorkload: Workload {
             + (plan.options.flag("lost_order")
                 ? numbers[0] : numbers.randomElement(using: &random)!)
         let payouts = PayoutPlan(owner: MerchantMode(merchant: merchant, isLive: false))
-        // Nobody would clear the hit of a merchant that has no watch.
+        // A listed holder stops payouts, and only `SanctionsWatch` clears that hit.
         let isWatched = run.scenario.load.workloads.contains {
             $0.merchant == plan.merchant && $0.options.flag("sanctions")
         }
