@@ -102,10 +102,12 @@ public enum BillingEngine {
             try collecting.step(found, until: until)
         case .payment(let id, let progress):
             guard var invoice = try open(id, in: work) else { return }
-            let wasOpen = invoice.takesMoney
+            let wasOpen = invoice.takesMoney && invoice.waitsFor != .acquirer
             try collecting.follow(&invoice, progress)
             work.put(invoice)
-            if wasOpen, invoice.paidAt != nil, progress.keepsMethod, let method = progress.method {
+            if wasOpen, invoice.paidAt != nil || invoice.waitsFor == .acquirer,
+                progress.keepsMethod, let method = progress.method
+            {
                 try Standing(work: work).keep(method, thatPaid: invoice)
             }
             if let amount = progress.amountReturned {

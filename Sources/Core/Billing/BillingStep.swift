@@ -54,6 +54,8 @@ public struct CollectionProgress: Hashable, Sendable {
         case pending
         /// A debit was ordered, and takes days. Its subscription is active meanwhile.
         case debiting
+        /// The card is authorized, and its capture is delayed. The subscription is active too.
+        case authorized
         /// The payer has to pass a challenge. `isPending` if a processor may then charge unasked.
         case challenged(isPending: Bool)
         /// `isFinal` for the declines that wait for another card.

@@ -31,6 +31,7 @@ extension CollectionProgress {
             state = .challenged(isPending: true)
         case .processing where payment.accepted != nil && !payment.awaitsFirstUse:
             state = last?.presence.regional?.mandate == nil ? .pending : .debiting
+        case .requiresCapture where payment.hasDelayedCapture: state = .authorized
         case .processing, .deferred, .requiresCapture: state = .pending
         case .succeeded: state = .succeeded(amount: payment.amountReceived)
         case .canceled: state = .canceled

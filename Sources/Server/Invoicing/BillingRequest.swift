@@ -62,7 +62,7 @@ struct BillingRequest {
         // Callers take the success of such a request for the money. Its retry goes on waiting.
         if mustBePaid, !isKnown { return .failure(.unavailable) }
         if invoice.status == .deleted
-            || isPayment && invoice.takesMoney && invoice.waitsFor != .bank
+            || isPayment && invoice.takesMoney && !invoice.isSubmitted
         {
             return await failure(of: invoice, since: begun.created, isPayment, key)
         }
@@ -198,12 +198,6 @@ private struct DecideBilling: RecordCommand {
         {
             return .reply(.outcome(.refused(refusal, nil), replayOf: nil))
         }
-        if case .payInvoice = command, case .invoice(let invoice) = awaited,
-            await RestoreGuard.of(context.shard, isLive: invoice.owner.isLive)?
-                .mayRepeatRequest(for: invoice) == true
-        {
-            return .reply(.outcome(.refused(Refusal(.restoreInDoubt), nil), replayOf: nil))
-        }
         let begun = ShardEvent.keyCompleted(derived, .record(awaited), payment: nil)
         return .begin(facts + [begun], showing: shown)
     }
@@ -222,14 +216,6 @@ extension BillingCommand {
 extension BillingRefusal {
     fileprivate static let unattempted = BillingRefusal(
         .unpaid, "The payment method cannot be charged. Use another one.", code: "card_declined")
-
-    fileprivate static let restoreInDoubt = BillingRefusal(
-        .invalid,
-        "This invoice may have been charged just before the gateway was restored. Wait for the "
-            + "acquirer's records, usually two days, and look for its charge among the payments "
-            + "with metadata.sunny_adopted. A customer who has not paid can do so now, at the "
-            + "hosted_invoice_url or with a new payment_method.",
-        code: "restore_in_doubt")
 
     fileprivate static func needsAction(ofInvoice: Bool) -> BillingRefusal {
         BillingRefusal(

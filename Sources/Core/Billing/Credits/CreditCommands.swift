@@ -207,7 +207,7 @@ extension BillingWork {
 extension Invoice {
     /// Refuses to change the amount due while an attempt may still bring it.
     fileprivate func requireRest() throws(BillingStop) {
-        guard isBeingAttempted else { return }
+        guard isBeingAttempted || waitsFor == .acquirer else { return }
         throw awaitsAnswer
             ? .busy
             : .invalid("This invoice has a payment that is still processing. Wait for its outcome.")

@@ -62,7 +62,11 @@ struct Collecting {
             {
                 return try stop(invoice)
             }
-            try attempt(&invoice, of: subscription, requested: request)
+            if invoice.waitsFor == .acquirer {
+                work.outcome.directive = .followPayment(invoice.payment ?? payment, of: invoice.id)
+            } else {
+                try attempt(&invoice, of: subscription, requested: request)
+            }
         }
         work.put(invoice)
     }
@@ -210,14 +214,17 @@ struct Collecting {
         let (dunning, isDirected) = (Dunning(work: work), progress.isDirected && isNew)
         if isDirected { begin(&invoice, isDirected: true) }
         let wasChallenged = invoice.waitsFor == .payer && !isDirected
+        if invoice.waitsFor == .acquirer, progress.state != .authorized { invoice.waitsFor = nil }
         switch progress.state {
         case .pending:
             begin(&invoice, isDirected: false)
             invoice.waitsFor = nil
-        case .debiting:
+        case .debiting, .authorized:
+            guard invoice.waitsFor != .acquirer else { return }
             begin(&invoice, isDirected: false)
-            guard invoice.waitsFor != .bank else { return }
-            (invoice.waitsFor, invoice.obstacle) = (.bank, nil)
+            guard !invoice.isSubmitted else { return }
+            invoice.waitsFor = progress.state == .debiting ? .bank : .acquirer
+            invoice.obstacle = nil
             try TentativeInvoice(work: work).confirm(&invoice)
             try Standing(work: work).recover(by: invoice, saving: progress.method)
         case .challenged(let isPending):

@@ -223,6 +223,12 @@ struct InvoiceCommands {
     }
 
     private func checkMethod(of attempt: InvoiceAttempt, for invoice: Invoice) throws(BillingStop) {
+        if invoice.waitsFor == .acquirer {
+            guard attempt.method != nil else { return }
+            throw .invalid(
+                "This invoice already has an authorized payment. To capture it, repeat the request "
+                    + "without a `payment_method`.")
+        }
         let catalog = Catalog(work: work)
         if let id = attempt.method { return try catalog.check(id, param: "payment_method") }
         let own = [

@@ -8,6 +8,11 @@ struct RestoredInvoice {
     let work: BillingWork
 
     func hold(_ invoice: inout Invoice) throws(BillingStop) {
+        // Its card stays authorized, so the merchant can still take that money.
+        if invoice.waitsFor == .acquirer {
+            (invoice.collection, invoice.interrupted) = (.held, .none)
+            return
+        }
         guard invoice.status == .draft || invoice.status == .open else {
             // A written-off invoice has no schedule to hold, but a request may wait for it.
             return try Collecting(work: work).refuse(&invoice)

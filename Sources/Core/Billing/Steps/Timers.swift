@@ -125,6 +125,8 @@ struct Timers {
         case .requested(.automatic):
             return kept ?? now.advanced(byMilliseconds: NewDefault.graceMilliseconds)
         case .requested, .closing: return kept ?? now
+        // No entry tells that the acquirer's records are complete.
+        case .running where invoice.waitsFor == .acquirer: return min(kept ?? now, now)
         case .running:
             // The payment's own entries bring the outcome. This timer is for one that was missed.
             if let kept, kept > now, before?.waitsFor == invoice.waitsFor { return kept }

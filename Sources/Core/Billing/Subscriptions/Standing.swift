@@ -30,7 +30,7 @@ struct Standing {
                 try FirstPurchase(work: work).expireRivals(of: invoice)
             case .pastDue: subscription.status = subscription.goodStanding
             case .unpaid:
-                if invoice.paidAt != nil || invoice.waitsFor == .bank {
+                if invoice.paidAt != nil || invoice.isSubmitted {
                     subscription.status = subscription.goodStanding
                 }
             case .trialing, .active, .paused, .canceled, .incompleteExpired: break

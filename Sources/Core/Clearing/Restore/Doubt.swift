@@ -292,7 +292,7 @@ public struct WindowOfDoubt: Hashable, Sendable {
 }
 
 extension Attempt {
-    fileprivate var lastDayOfHold: Timestamp? {
+    public var lastDayOfHold: Timestamp? {
         hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
     }
 }

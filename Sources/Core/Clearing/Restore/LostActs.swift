@@ -383,8 +383,10 @@ extension Payment {
                 + "ask the shop whether it was another purchase", since: now)
     }
 
-    /// Whether it holds or keeps money of the payer.
-    public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
+    /// Whether it holds or keeps money of the payer. A delayed capture is no double so far.
+    public var hasPayersMoney: Bool {
+        amountRefundable > 0 || amountCapturable > 0 && !hasDelayedCapture
+    }
 
     /// The same if the merchant wins its open disputes.
     public var mayKeepPayersMoney: Bool {

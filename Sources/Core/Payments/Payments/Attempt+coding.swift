@@ -106,7 +106,8 @@ extension ConfirmationContext: BinaryCodable {
         if isMailOrder { more |= 32 }
         if let offline { writer.fields(Deferral.mark, offline) }
         writer.writeRegionalPrefix(regional)
-        let wishes: UInt8 = (declinesOnAction ? 1 : 0) | (keepsCard ? 2 : 0)
+        let wishes: UInt8 =
+            (declinesOnAction ? 1 : 0) | (keepsCard ? 2 : 0) | (delaysCapture ? 4 : 0)
         writer.fields((isOffSession ? 1 : 0) | more, wishes, authentication, credential)
         if let redirect { writer.fields(redirect) }
         if let screening { writer.fields(screening) }
@@ -120,7 +121,7 @@ extension ConfirmationContext: BinaryCodable {
         let regional = try reader.readRegionalPrefix(RegionalConfirmation.self)
         let flags = try reader.readByte()
         let wishes = try reader.readByte()
-        guard flags < 64, wishes < 4 else { throw .invalid(what: "presence", offset: start) }
+        guard flags < 64, wishes < 8 else { throw .invalid(what: "presence", offset: start) }
         self.init(
             isOffSession: flags & 1 != 0, declinesOnAction: wishes & 1 != 0,
             authentication: try reader.field(), credential: try reader.field(),
@@ -129,7 +130,7 @@ extension ConfirmationContext: BinaryCodable {
         if flags & 8 != 0 { challengeRequest = try reader.readEnum() as ChallengeRequest }
         if flags & 16 != 0 { law = try reader.field(AppliedLaw.self) }
         isMailOrder = flags & 32 != 0
-        keepsCard = wishes & 2 != 0
+        (keepsCard, delaysCapture) = (wishes & 2 != 0, wishes & 4 != 0)
         self.regional = regional
         self.offline = offline
     }

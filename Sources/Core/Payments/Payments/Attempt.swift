@@ -111,6 +111,9 @@ public struct ConfirmationContext: Hashable, Sendable {
     public var isMailOrder = false
     /// The payer of an invoice wants this card to pay the renewals. From version 26 on.
     public var keepsCard = false
+    /// The sale is only authorized, as it may repeat one that a restore has lost. Its invoice has
+    /// it captured. From version 26 on.
+    public var delaysCapture = false
     public var authentication: CardholderAuthentication?
     public private(set) var credential: StoredCredential?
     /// From version 3 of the cluster on.

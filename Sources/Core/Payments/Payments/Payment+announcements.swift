@@ -11,6 +11,7 @@
 //   a code or a redirect expires   payment_intent.payment_failed
 //   approved, captured at once     charge.succeeded, payment_intent.succeeded
 //   approved, held                 charge.succeeded, payment_intent.amount_capturable_updated
+//   approved, its capture delayed  payment_intent.processing
 //   hold raised                    charge.updated, payment_intent.amount_capturable_updated
 //   no usable answer               payment_intent.processing *
 //   failed, or reversed            charge.failed, payment_intent.payment_failed
@@ -78,6 +79,7 @@ extension Payment {
         case .approved(.authorization(let number), _, _, _, _):
             // A sale that is a hold and a capture is told with its capture.
             if case .captured? = next, isSaleInTwoSteps(number) { return [] }
+            if delaysCapture(of: number) { return [Announcement(.paymentProcessing)] }
             let isCaptured = if case .succeeded = status { true } else { false }
             return [
                 Announcement(.chargeSucceeded, number),
@@ -111,7 +113,7 @@ extension Payment {
         case .disputeCovered(let number, _, _, _):
             return [Announcement(.fundsWithdrawn, number)]
         case .canceled(let reason, _, _):
-            guard case .requiresCapture(let number)? = before else {
+            guard case .requiresCapture(let number)? = before, !delaysCapture(of: number) else {
                 return [Announcement(.paymentCanceled)]
             }
             return [
@@ -165,6 +167,7 @@ extension Payment {
 
     private func isSaleInTwoSteps(_ attempt: Int) -> Bool {
         terms.capture == .automatic && attempts[attempt].arrangement != nil
+            || delaysCapture(of: attempt)
     }
 
     private func failure(of attempt: Int, next: PaymentEvent? = nil) -> [Announcement] {

@@ -109,6 +109,7 @@ extension Payment {
 
     private func isSale(_ request: AcquirerRequest) -> Bool {
         request == .authorization(attempt: request.attempt) && terms.capture == .automatic
+            && !delaysCapture(of: request.attempt)
     }
 
     /// A hold with an arrangement is captured once, and never raised.
@@ -265,7 +266,8 @@ extension Payment {
             throw .unexpectedNumber
         }
         let capture: CaptureMethod =
-            start.arrangement.map { $0.currency == nil ? .manual : .automatic } ?? terms.capture
+            start.arrangement.map { $0.currency == nil ? .manual : .automatic }
+            ?? (start.presence.delaysCapture ? .manual : terms.capture)
         attempts.append(
             Attempt(start, amount: terms.amount.minorUnits, capture: capture, state: .pending))
         method = start.method

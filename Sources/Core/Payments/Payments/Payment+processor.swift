@@ -87,7 +87,8 @@ extension Payment {
 
     /// The status that merchants see: a payment that waits for its customer requires an action.
     public var statusName: Refusal.StatusName {
-        accepted?.acceptance.action == nil ? status.name : .requiresAction
+        if hasDelayedCapture { return .processing }
+        return accepted?.acceptance.action == nil ? status.name : .requiresAction
     }
 
     func decide(_ input: ProcessorInput, _ context: DecisionContext, _ traces: inout TraceAllocator)
@@ -108,7 +109,9 @@ extension Payment {
             {
                 facts.captureBefore = min(end, facts.captureBefore ?? end)
             }
-            if terms.capture == .automatic || !context.clusterVersion.supports(.processorActs) {
+            if terms.capture == .automatic && !delaysCapture(of: number)
+                || !context.clusterVersion.supports(.processorActs)
+            {
                 facts.captureBefore = nil
             }
             if let end = facts.captureBefore, attempts[number].creditID == facts.id,

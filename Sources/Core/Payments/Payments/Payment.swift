@@ -252,6 +252,15 @@ public struct Payment: Hashable, Sendable {
         }
     }
 
+    /// Whether it is a sale whose hold waits for its invoice's decision after a restore.
+    public var hasDelayedCapture: Bool {
+        if case .requiresCapture(let attempt) = status { delaysCapture(of: attempt) } else { false }
+    }
+
+    func delaysCapture(of attempt: Int) -> Bool {
+        attempts.look(attempt) { $0.presence.delaysCapture }
+    }
+
     /// The part of the hold that the merchant may still capture, in minor units.
     public var amountCapturable: Int64 {
         openHold.map { max(0, $0.authorized - $0.captured) } ?? 0

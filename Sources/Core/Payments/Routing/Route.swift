@@ -17,7 +17,7 @@ public enum PaymentKind: UInt8, Sendable, CaseIterable {
         } else if presence.credential?.initiator == .merchant {
             self = .recurring
         } else {
-            self = capture == .manual ? .hold : .sale
+            self = capture == .manual || presence.delaysCapture ? .hold : .sale
         }
     }
 

@@ -110,6 +110,9 @@ public struct Invoice: Hashable, Sendable {
         case payer
         /// To settle a debit.
         case bank
+        /// To show whether a restore has lost another payment. The card is authorized meanwhile,
+        /// also while the invoice is held. From version 26 of the cluster on.
+        case acquirer
     }
 
     /// The reason why the last attempt has reached no issuer. From version 26 of the cluster on.
@@ -259,6 +262,9 @@ public struct Invoice: Hashable, Sendable {
         case .none, .finalizes, .scheduled, .closing, .held: false
         }
     }
+
+    /// Whether its payer has done everything, and the money takes days.
+    public var isSubmitted: Bool { waitsFor == .bank || waitsFor == .acquirer }
 
     /// Whether it is still retried after a refusal that only the operator can end.
     public var awaitsOperator: Bool {

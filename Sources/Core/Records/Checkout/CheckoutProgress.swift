@@ -35,6 +35,7 @@ public enum CheckoutProgress: Hashable, Sendable {
             self = .atProcessor(attempt: UInt64(number), clientSecret: payment.clientSecret)
         case .processing where payment.isDebiting || payment.isAtRisk: self = .debiting
         case .deferred: self = .debiting
+        case .requiresCapture where payment.hasDelayedCapture: self = .debiting
         case .processing: self = .processing
         case .requiresCapture(let number), .succeeded(let number):
             self = Self.paid(

@@ -156,7 +156,8 @@ package struct LostCharges {
 
     /// The hosts' sales with an invoice's amount and digits, up to the first that ends the search.
     package func sales(
-        like payment: Payment, paying method: PaymentMethod, until isLast: (ChargeClues) -> Bool
+        like payment: Payment, paying method: PaymentMethodSnapshot,
+        until isLast: (ChargeClues) -> Bool
     ) async -> [ChargeClues] {
         guard let digits = LastFour(recorded: method.instrument.card?.lastFour) else { return [] }
         let list = AdoptedKey.List.alike(payment.terms.amount, digits: digits.text, payment.mode)

@@ -15,6 +15,11 @@ import Records
 //           ─▶ confirm ─┬─ committed ────────────────▶ `InvoiceParticipant` has the rest
 //                       ├─ no link, vault or room ───▶ nothing: it stays due, and does not count
 //                       └─ refused ──────────────────▶ as the table of refusals says
+//
+//   delayed capture ─▶ a host's records are awaited ─▶ wait, until the hold's last day
+//                   ─▶ a lost sale fits ─────────────▶ adopt it, and cancel the payment
+//                   ─▶ one has only the amount ──────▶ hold the invoice
+//                   ─▶ none, or the merchant's word ─▶ capture
 
 /// Does the billing engine's directives. Callers hold no lane. Loop only.
 struct Collector: Sendable {
@@ -34,8 +39,21 @@ struct Collector: Sendable {
         guard let invoice: Invoice = await shard.replica.stored(id.stem) else { return false }
         let errand = Errand(
             shard: shard, invoice: invoice, directive: directive, input: input, deadline: deadline)
-        let payment = await shard.replica.payment(paymentID)
+        var payment = await shard.replica.payment(paymentID)
+        // An invoice that an adopted charge has paid no longer names its second payment.
+        if case .cancelPayment = directive, payment?.statusName == .canceled,
+            case let ids = BillingIDs(of: owner, digest: { sha256Digest(of: $0) }),
+            let second = await shard.replica.payment(ids.secondPayment(of: id)),
+            second.hasDelayedCapture
+        {
+            payment = second
+        }
         switch (directive, payment) {
+        case (.followPayment, let payment?) where payment.hasDelayedCapture:
+            await decide(onAuthorized: payment, errand)
+        case (.cancelPayment, let payment?) where payment.hasDelayedCapture:
+            let reason: CancellationReason = invoice.paidAt == nil ? .automatic : .duplicate
+            _ = await errand.run(.cancelPayment(payment.id, reason: reason))
         case (.attempt(let plan), let payment?)
         where payment.takesAttempt || InvoicePayment(shard).isEndedHold(payment, of: invoice):
             await attempt(plan, on: payment, errand)
@@ -146,6 +164,24 @@ struct Collector: Sendable {
             else { return }
             await errand.commit(.attemptRefused(invoice.id, by: refusal))
         case .outcome: break
+        }
+    }
+
+    private func decide(onAuthorized payment: Payment, _ errand: Errand) async {
+        let invoice = errand.invoice
+        guard invoice.waitsFor == .acquirer else { return await follow(payment.id, of: invoice.id) }
+        // Only a held invoice takes a request meanwhile.
+        let isReleased =
+            if case .requested(let attempt) = invoice.collection { !attempt.isAutomatic } else {
+                false
+            }
+        switch isReleased ? .clear : await restore.verdict(onAuthorized: payment, of: invoice) {
+        case .clear: _ = await errand.run(.capturePayment(payment.id, amount: nil, isFinal: true))
+        case .wait: break
+        case .hold: await errand.commit(.hold(invoice.id))
+        case .adopt(let charge): await errand.adopt(charge)
+        case .claim(let charge):
+            await errand.adopt(charge, claimingFor: payment.attempts.last?.method.id)
         }
     }
 

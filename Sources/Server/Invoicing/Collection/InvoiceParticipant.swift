@@ -91,7 +91,16 @@ struct InvoiceParticipant: CollectingParticipant {
         {
             return .refusal(.noSuchChallenge)
         }
-        guard case .confirm = order.command else { return nil }
+        // A challenge from before a restore would end in a sale. Its payer can confirm again.
+        if case .authenticated(_, .some) = order.command,
+            case .requiresAction(let challenge) = payment.status, !challenge.presence.delaysCapture,
+            await delaysCapture(of: payment, found, paying: challenge.method, shard)
+        {
+            return .refusal(.noSuchChallenge)
+        }
+        guard case .confirm(let given, var presence, let authenticates) = order.command else {
+            return nil
+        }
         if let refusal = await refusal(ofCodeOn: found, in: shard) { return .refusal(refusal) }
         if errand == nil, await shard.replica.customer(found.customer)?.details == nil {
             return .refusal(Refusal(.invoiceClosed))
@@ -101,10 +110,26 @@ struct InvoiceParticipant: CollectingParticipant {
         {
             return .refusal(Refusal(.restoreUnconfirmed))
         }
+        if isRequested, let method = given ?? payment.method,
+            await delaysCapture(of: payment, found, paying: method, shard)
+        {
+            presence.delaysCapture = true
+            order.command = .confirm(method: given, presence, authenticates: authenticates)
+        }
         // An invoice waits for a link anyway, and needs no promise that an issuer may break.
         order.deferral = .forbidden
         await markSeries(in: &order, on: payment, found, shard)
         return nil
+    }
+
+    private func delaysCapture(
+        of payment: Payment, _ invoice: Invoice, paying method: PaymentMethodSnapshot,
+        _ shard: ShardGateway
+    ) async -> Bool {
+        // The merchant of a held invoice has been told to compare it with the adopted sales.
+        await RestoreGuard.of(shard, isLive: payment.isLive)?.delaysCapture(
+            of: payment, invoice, paying: method,
+            isCompared: errand != nil && invoice.interrupted == .held) == true
     }
 
     private func refusal(ofCodeOn invoice: Invoice, in shard: ShardGateway) async -> Refusal? {
@@ -151,6 +176,8 @@ struct InvoiceParticipant: CollectingParticipant {
         switch order.command {
         case .confirm where !takesMoney: return Refusal(.invoiceClosed)
         case .cancel: return Refusal(.cancelOfInvoice)
+        case .capture where payment.hasDelayedCapture:
+            return .unexpectedStatus(operation: .capture, status: payment.statusName)
         default: return nil
         }
     }

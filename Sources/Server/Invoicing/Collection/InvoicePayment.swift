@@ -52,12 +52,10 @@ struct InvoicePayment {
         return MethodRefusal(of: method.instrument, under: terms) == nil ? method.snapshot : nil
     }
 
-    /// The first that is attached, of the named method and the defaults.
-    func method(
-        _ named: PaymentMethodID? = nil, for invoice: Invoice, _ subscription: Subscription?
-    ) async -> PaymentMethod? {
+    /// The first of the defaults that is attached.
+    func method(for invoice: Invoice, _ subscription: Subscription?) async -> PaymentMethod? {
         let fallback = await shard.replica.customer(invoice.customer)?.details?.defaultMethod
-        for case let id? in [named, invoice.defaultMethod, subscription?.defaultMethod, fallback] {
+        for case let id? in [invoice.defaultMethod, subscription?.defaultMethod, fallback] {
             if let found = await shard.replica.method(id), found.customer == invoice.customer {
                 return found
             }
@@ -102,10 +100,11 @@ struct InvoicePayment {
         return isOwn ? invoice : nil
     }
 
-    /// Whether the invoice needs a second payment, as its first is a lost hold that has ended.
+    /// Whether the invoice needs a second payment, as its first is a restore's hold that has ended.
     func isEndedHold(_ payment: Payment, of invoice: Invoice) -> Bool {
+        let isHold = payment.isAdopted || payment.attempts.last?.presence.delaysCapture == true
         guard payment.statusName == .canceled,
-            payment.isAdopted && payment.amountCaptured == 0 || payment.hasLostCapture,
+            isHold && payment.amountCaptured == 0 || payment.hasLostCapture,
             invoice.status == .open, invoice.payment == payment.id,
             shard.host.clusterVersion.supports(.adoptionFacts)
         else { return false }

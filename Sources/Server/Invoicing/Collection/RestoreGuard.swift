@@ -43,12 +43,15 @@ actor RestoreGuard: LoopActor {
         -> Verdict
     {
         guard let doubt = shard.window.newest(isLive: payment.isLive) else { return .clear }
-        var verdict = await ruling(on: invoice, payment, method, doubt)
-        if verdict == .send, !invoice.isRequested(after: doubt), await billsOldDebt(invoice, doubt)
-        {
-            verdict = await ruling(onDebtsOf: invoice.owner, in: invoice.currency, doubt)
+        var found = await ruling(on: invoice, payment, method?.snapshot, doubt)
+        if found == .send, !invoice.isRequested(after: doubt), await billsOldDebt(invoice, doubt) {
+            found = await ruling(onDebtsOf: invoice.owner, in: invoice.currency, doubt)
         }
-        let now = shard.clock.now(isLive: payment.isLive)
+        return await verdict(of: found, doubt)
+    }
+
+    private func verdict(of verdict: RepeatVerdict, _ doubt: Doubt) async -> Verdict {
+        let now = shard.clock.now(isLive: doubt.isLive)
         switch verdict {
         // A split may have taken the rows away.
         case .send, .watch: return shard.hasEnded ? .wait : .clear
@@ -93,43 +96,71 @@ actor RestoreGuard: LoopActor {
         return await refusesDebts(of: session.owner, in: currency, doubt)
     }
 
-    /// Whether a request to pay may be the retry of one that a host has charged. A processor would
-    /// know it by its key.
-    func mayRepeatRequest(for invoice: Invoice) async -> Bool {
-        let isLive = invoice.owner.isLive
-        let hosts = shard.window.all.filter {
-            $0.isLive == isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
-        }
-        guard case .requested(let attempt) = invoice.collection, invoice.testClock == nil,
-            !hosts.isEmpty, let doubt = shard.window.newest(isLive: isLive),
+    /// Whether a card that the merchant or the payer presents is only authorized for now, as a host
+    /// may have charged the invoice. A processor would know a second attempt by its key.
+    ///
+    /// - Parameter isCompared: whether the merchant has looked among the adopted sales.
+    func delaysCapture(
+        of payment: Payment, _ invoice: Invoice, paying method: PaymentMethodSnapshot,
+        isCompared: Bool
+    ) async -> Bool {
+        guard method.instrument.card != nil, invoice.testClock == nil,
+            // A session may be paid without its invoice, and is a payment like any other.
+            payment.terms.details.session == nil,
+            shard.host.clusterVersion.supports(.adoptionFacts),
+            let doubt = shard.window.newest(isLive: payment.isLive), !hosts(of: doubt).isEmpty,
             invoice.earliestCharge < doubt.end,
-            shard.clock.now(isLive: isLive)
-                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds),
-            let method = await method(of: attempt, for: invoice), method.instrument.card != nil,
-            attempt.method == nil || method.created < doubt.end
+            shard.clock.now(isLive: payment.isLive)
+                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
         else { return false }
-        if hosts.contains(where: { $0.mayLackAttempts(isLive: isLive) }) { return true }
-        if await hasLinesWithoutMerchant(doubt) { return true }
-        // The merchant of a held invoice has been told to compare it with the adopted sales.
-        guard invoice.interrupted != .held, let id = invoice.payment else { return false }
-        let payment = invoice.futurePayment(id)
-        if case .claim = await ruling(on: invoice, payment, method, doubt) { return false }
-        // A line may lack the card's digits, and the default card may have changed.
-        let rule = RepeatRule(for: .invoice, age: .old, awaitsRecords: false)
-        let own = ChargeClues(
-            owner: invoice.owner, amount: payment.terms.amount,
-            time: min(invoice.earliestCharge, doubt.from))
-        let sale = await LostCharges(shard).firstUnclaimedSale(of: invoice.owner) {
-            own.likeness(to: $0) == .amount
-                && rule.verdict(on: own, among: [$0]) == .hold(.unclaimed, $0)
-        }
-        return sale != nil
+        if await awaitsHosts(of: doubt) { return true }
+        guard !isCompared else { return false }
+        return await ruling(onRequest: invoice, payment, method, doubt) != .send
     }
 
-    private func method(of attempt: InvoiceAttempt, for invoice: Invoice) async -> PaymentMethod? {
-        var subscription: Subscription?
-        if let id = invoice.subscription { subscription = await shard.replica.stored(id.stem) }
-        return await InvoicePayment(shard).method(attempt.method, for: invoice, subscription)
+    /// For a payment whose capture is delayed. `clear` captures it.
+    func verdict(onAuthorized payment: Payment, of invoice: Invoice) async -> Verdict {
+        guard let doubt = shard.window.newest(isLive: payment.isLive),
+            let attempt = payment.attempts.last, let lastDay = attempt.lastDayOfHold
+        else { return .clear }
+        // Taken before the reads, as records close their window after their last adoption.
+        let awaits = await awaitsHosts(of: doubt)
+        var found = await ruling(onRequest: invoice, payment, attempt.method, doubt)
+        switch found {
+        case .same, .claim: break
+        // Without any sign of a lost sale, the hold must not expire.
+        default: if awaits, shard.clock.now(isLive: payment.isLive) < lastDay { found = .wait }
+        }
+        return found == .wait ? .wait : await verdict(of: found, doubt)
+    }
+
+    private func hosts(of doubt: Doubt) -> [Doubt] {
+        shard.window.all.filter {
+            $0.isLive == doubt.isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
+        }
+    }
+
+    private func awaitsHosts(of doubt: Doubt) async -> Bool {
+        if hosts(of: doubt).contains(where: { $0.mayLackAttempts(isLive: doubt.isLive) }) {
+            return true
+        }
+        return await hasLinesWithoutMerchant(doubt)
+    }
+
+    /// Only a sale of the invoice's amount stops a request. Its line may lack the card's digits,
+    /// and the payer may have used another card.
+    private func ruling(
+        onRequest invoice: Invoice, _ payment: Payment, _ method: PaymentMethodSnapshot,
+        _ doubt: Doubt
+    ) async -> RepeatVerdict {
+        let rule = RepeatRule(for: .invoice, age: .old, awaitsRecords: false)
+        let verdict = await ruling(by: rule, onChargesOf: invoice, payment, method, doubt)
+        guard verdict == .send else { return verdict }
+        let own = invoice.clues(of: payment, paying: nil, doubt)
+        let sale = await LostCharges(shard).firstUnclaimedSale(of: invoice.owner) {
+            own.likeness(to: $0) == .amount && rule.verdict(on: own, among: [$0]) != .send
+        }
+        return sale.map { .hold(.unclaimed, $0) } ?? .send
     }
 
     /// For a draft with all its customer's credits, as the original would have finalized it.
@@ -146,7 +177,7 @@ actor RestoreGuard: LoopActor {
             return .found(amount: named.terms.amount.minorUnits)
         }
         if !isNew, draft.amountDue > 0, let method, let card = await shard.replica.method(method),
-            case .claim = await ruling(on: draft, draft.futurePayment(id), card, doubt)
+            case .claim = await ruling(on: draft, draft.futurePayment(id), card.snapshot, doubt)
         {
             return .found(amount: draft.amountDue)
         }
@@ -172,22 +203,13 @@ actor RestoreGuard: LoopActor {
 
     /// Reads the strongest evidence first, and stops at the first that decides.
     private func ruling(
-        on invoice: Invoice, _ payment: Payment, _ method: PaymentMethod?, _ doubt: Doubt
+        on invoice: Invoice, _ payment: Payment, _ method: PaymentMethodSnapshot?, _ doubt: Doubt
     ) async -> RepeatVerdict {
         let lost = LostCharges(shard)
         // Taken before the reads, as records close their window after their last adoption.
         let rule = lost.rule(for: .invoice, of: invoice.owner, age: invoice.age(at: doubt))
-        let own = ChargeClues(
-            id: payment.id, owner: invoice.owner, amount: payment.terms.amount,
-            digits: LastFour(method?.instrument.card?.lastFour),
-            time: min(invoice.earliestCharge, doubt.from))
-        var charges = await lost.charges(naming: payment)
-        if charges.isEmpty, rule.age != .new, let method {
-            charges = await lost.sales(like: payment, paying: method) {
-                rule.verdict(on: own, among: [$0]) == .claim($0)
-            }
-        }
-        let verdict = rule.verdict(on: own, among: charges)
+        let own = invoice.clues(of: payment, paying: method, doubt)
+        let verdict = await ruling(by: rule, onChargesOf: invoice, payment, method, doubt)
         guard verdict == .send, rule.age == .old else { return verdict }
         if await hasLinesWithoutMerchant(doubt) {
             return rule.verdict(on: own, among: [ChargeClues()])
@@ -196,6 +218,21 @@ actor RestoreGuard: LoopActor {
             rule.verdict(on: own, among: [$0]) != .send
         }
         return other.map { rule.verdict(on: own, among: [$0]) } ?? verdict
+    }
+
+    /// Reads the charges that name the payment, or else have its amount and digits.
+    private func ruling(
+        by rule: RepeatRule, onChargesOf invoice: Invoice, _ payment: Payment,
+        _ method: PaymentMethodSnapshot?, _ doubt: Doubt
+    ) async -> RepeatVerdict {
+        let (lost, own) = (LostCharges(shard), invoice.clues(of: payment, paying: method, doubt))
+        var charges = await lost.charges(naming: payment)
+        if charges.isEmpty, rule.age != .new, let method {
+            charges = await lost.sales(like: payment, paying: method) {
+                rule.verdict(on: own, among: [$0]) == .claim($0)
+            }
+        }
+        return rule.verdict(on: own, among: charges)
     }
 
     /// Whether the copy has put a debt or pending items on it, which the original may have
@@ -292,6 +329,15 @@ extension Invoice {
     /// The time from which any cluster may have collected it. A copy drafts a renewal late.
     fileprivate var earliestCharge: Timestamp {
         reason == .cycle ? min(created, period.end) : created
+    }
+
+    fileprivate func clues(
+        of payment: Payment, paying method: PaymentMethodSnapshot?, _ doubt: Doubt
+    ) -> ChargeClues {
+        ChargeClues(
+            id: payment.id, owner: owner, amount: payment.terms.amount,
+            digits: LastFour(method?.instrument.card?.lastFour),
+            time: min(earliestCharge, doubt.from))
     }
 
     /// A draft's payment, as far as lost charges are compared with it.

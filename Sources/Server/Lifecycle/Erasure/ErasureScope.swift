@@ -115,7 +115,8 @@ extension Payment {
     /// The reason why it needs its card, or its evidence.
     fileprivate var need: PrivacyObstacle.Reason? {
         if disputes.contains(where: \.status.isOpen) { return .disputed }
-        return hasUnfinishedWork ? .unfinished : openHold == nil ? nil : .uncaptured
+        if hasUnfinishedWork || hasDelayedCapture { return .unfinished }
+        return openHold == nil ? nil : .uncaptured
     }
 }
 

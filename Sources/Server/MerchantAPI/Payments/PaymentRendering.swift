@@ -10,7 +10,7 @@ extension JSONWriter {
         member("id", payment.id.description)
         member("object", "payment_intent")
         member("amount", payment.shownAmount)
-        member("amount_capturable", payment.amountCapturable)
+        member("amount_capturable", payment.hasDelayedCapture ? 0 : payment.amountCapturable)
         object("amount_details") { $0.object("tip") { _ in } }
         member("amount_received", payment.amountReceived)
         null("application")

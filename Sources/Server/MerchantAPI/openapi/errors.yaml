@@ -109,7 +109,7 @@ components:
             payment_method_not_available, payment_method_unactivated,
             payment_method_provider_decline, processor_refused, coupon_expired,
             customer_max_subscriptions, invoice_no_customer_line_items,
-            payments_paused, daily_volume_exceeded, restore_unconfirmed, restore_in_doubt,
+            payments_paused, daily_volume_exceeded, restore_unconfirmed,
             customer_tax_location_invalid,
             invoice_no_subscription_line_items, invoice_not_editable, invoice_upcoming_none,
             invoice_payment_intent_requires_action, subscription_payment_intent_requires_action]

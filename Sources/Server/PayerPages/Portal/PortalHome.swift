@@ -56,7 +56,7 @@ struct PortalHome {
             [ofCustomer, BillingFilter(.status, "open")], limit: 100
         ).records
         return open.filter { invoice in
-            guard invoice.customer == portal.session.terms.customer, invoice.waitsFor != .bank
+            guard invoice.customer == portal.session.terms.customer, !invoice.isSubmitted
             else { return false }
             if let sending = invoice.sending, !invoice.lines.isEmpty { return sending.isOverdue }
             if invoice.failureCount > 0 { return true }

@@ -93,7 +93,7 @@ struct BillingBooks: Sendable {
     var hasDueAttempt: Bool {
         invoices.contains {
             if case .scheduled(let due) = $0.collection { return due <= time }
-            return $0.collection == .requested(.automatic)
+            return $0.collection == .requested(.automatic) || $0.waitsFor == .acquirer
         }
     }
 

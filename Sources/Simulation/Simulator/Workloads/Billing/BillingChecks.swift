@@ -20,8 +20,6 @@ struct BillingChecks {
     private(set) var strays: [String] = []
     /// Whether cards were stopped, so that invoices are tried late or never.
     var hasStops = false
-    /// The invoices whose payers fill in their pages more than once.
-    var paidOnPages: [InvoiceID] = []
 
     /// An invoice that is younger may still wait for its hour, or for a repeated attempt.
     private static let recentMilliseconds = 2 * CivilDay.milliseconds
@@ -92,10 +90,7 @@ struct BillingChecks {
 
     /// - Parameter settled: the books before the last cancellations, which end all collection.
     func violations(settled: BillingBooks?) -> [String] {
-        let repeated = Set(books.invoices.filter { paidOnPages.contains($0.id) }.map(\.subject))
-        let twice = charges.sorted { $0.key < $1.key }.filter { subject, own in
-            own.count { !repeated.contains(subject) || !isRefundedDouble($0) } > 1
-        }
+        let twice = charges.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
         var found = twice.map { "P2 \($0.key) was charged as \($0.value.map(\.story))" } + strays
         found += books.invoices.compactMap(moneyFault) + numberFaults
         for case let state? in [settled, books] {
@@ -109,12 +104,6 @@ struct BillingChecks {
             }
         }
         return found
-    }
-
-    /// A page takes its payer's card again if a restore has lost the first payment, which only the
-    /// host's file reveals. A break has to name that sale, so that the operator pays it back.
-    private func isRefundedDouble(_ sale: JournaledPayment) -> Bool {
-        sale.kind == nil && reported.contains(sale.id) && sale.refunded == sale.captured
     }
 
     /// The rare things that have happened.

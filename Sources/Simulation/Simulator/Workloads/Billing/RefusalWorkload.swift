@@ -85,7 +85,7 @@ final class RefusalWorkload: Workload {
     func violations(in books: Books) throws -> [String] {
         if let settled { payers.check(settled, books) }
         var checks = BillingChecks(try office.readAll(), books, office)
-        (checks.hasStops, checks.paidOnPages) = (true, payers.paidOnPages)
+        checks.hasStops = true
         return payers.violations + checks.violations(settled: settled)
     }
 

@@ -60,7 +60,6 @@ final class RefusedPayers {
     init(_ office: BillingOffice, code: ResponseCode) { (self.office, self.code) = (office, code) }
 
     var amounts: [Int64] { payers.map(\.amount) }
-    var paidOnPages: [InvoiceID] { payers.compactMap(\.paidOnPage) }
 
     /// Whether a restore may have lost a payer's step. The stops and the money hold even then.
     var hasLostWork: Bool {
@@ -186,7 +185,7 @@ final class RefusedPayers {
 
     /// Whether a fault has met each try of a payer on its invoice's page.
     func hasUnpaidPage(in books: BillingBooks) -> Bool {
-        books.invoices.contains { $0.status == .open && paidOnPages.contains($0.id) }
+        books.invoices.contains { $0.status == .open && payers.map(\.paidOnPage).contains($0.id) }
     }
 
     func expectLift(after money: Books) {
