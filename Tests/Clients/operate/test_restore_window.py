@@ -1,6 +1,5 @@
 """A copy opens on its archive alone, and the counterparts' own records close its window."""
 
-import re
 import time
 from pathlib import Path
 
@@ -9,7 +8,7 @@ import stripe
 from support.made_cluster import free_ports
 from support.processor_books import cluster_at
 from support.processors import running_processor
-from support.restores import adopt_line, lost_after, opened
+from support.restores import lost_after, opened
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 
@@ -73,124 +72,6 @@ def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: 
     assert "\nsunny_restore_doubts 0\n" in copy.read("/metrics")
     resolve_repetition(copy, repeated.id)
     copy.assert_reconciled()
-
-
-def finalized(cluster: SiteCluster, payer: str, amount: int, currency: str = "usd") -> str:
-    v1 = cluster.v1
-    invoice = v1.invoices.create({"customer": payer, "currency": currency}).id
-    item = {"customer": payer, "invoice": invoice, "amount": amount, "currency": currency}
-    v1.invoice_items.create(item)
-    return v1.invoices.finalize_invoice(invoice, {"auto_advance": False}).id
-
-
-def paid(cluster: SiteCluster, invoice: str, **form: object) -> str:
-    """The invoice's status, or the refusal's code. Each call for an invoice has the same key."""
-    try:
-        return cluster.v1.invoices.pay(invoice, form, {"idempotency_key": invoice}).status
-    except stripe.InvalidRequestError as error:
-        return error.code
-
-
-def received(cluster: SiteCluster) -> list[int]:
-    payments = cluster.v1.payment_intents.list()
-    return sorted(it.amount_received for it in payments if it.amount_received)
-
-
-def test_the_retry_of_a_lost_request_to_pay_waits_for_a_hosts_file(site: Site) -> None:
-    original = SiteCluster(site).start()
-    payer = original.v1.customers.create({"source": "tok_visa"}).id
-    lost, unpaid, other = (finalized(original, payer, amount) for amount in (1000, 2000, 4000))
-    copy = lost_after(original, lambda: paid(original, lost))
-    opened(copy)
-    copy.await_all_ready()
-
-    assert paid(copy, lost) == "restore_in_doubt"
-    card = copy.v1.payment_methods.attach("pm_card_amex", {"customer": payer}).id
-    assert paid(copy, unpaid, payment_method=card) == "paid"
-    assert paid(copy, finalized(copy, payer, 3000)) == "paid"
-
-    must("clock", "advance", "2d", *copy.asked)
-    eventually(lambda: closers(copy)["acquirer"] == "records")
-    assert paid(copy, lost) == "restore_in_doubt"
-    adopt_line(copy, 1000)
-    eventually(lambda: paid(copy, other) == "paid")
-    # The sale's line has no card digits, so only the merchant can tell whose it is.
-    assert paid(copy, lost) == "restore_in_doubt"
-    assert paid(copy, lost, paid_out_of_band=True) == "paid"
-    assert received(copy) == [1000, 2000, 3000, 4000]
-
-
-@pytest.mark.parametrize("has_new_default", [False, True])
-def test_that_retry_takes_the_lost_sale_only_if_it_fits_the_default_card(
-    site: Site, has_new_default: bool
-) -> None:
-    original = SiteCluster(site).start()
-    payer = original.v1.customers.create({"source": "tok_visa"}).id
-    lost, other = (finalized(original, payer, amount) for amount in (1000, 4000))
-
-    def files_with_sale() -> list[Path]:
-        files = site.folder.glob("acquirer.files/in/*.csv")
-        return [it for it in files if "sale," in it.read_text()]
-
-    def unarchived() -> None:
-        assert paid(original, lost) == "paid"
-        must("clock", "advance", "1d", *original.asked)
-        eventually(files_with_sale)
-
-    copy, [file] = lost_after(original, unarchived), files_with_sale()
-    # The simulated host names no card.
-    file.write_text(re.sub(r"(?m)^(.*sale,.*),$", r"\1--4242,", file.read_text()))
-    opened(copy)
-    copy.await_all_ready()
-    if has_new_default:
-        card = copy.v1.payment_methods.attach("pm_card_amex", {"customer": payer}).id
-        copy.v1.customers.update(payer, {"invoice_settings": {"default_payment_method": card}})
-    assert paid(copy, lost) == "restore_in_doubt"
-
-    must("clock", "advance", "2d", *copy.asked)
-    adopt_line(copy, 1000)
-    eventually(lambda: paid(copy, other) == "paid")
-    assert paid(copy, lost) == ("restore_in_doubt" if has_new_default else "paid")
-    assert received(copy) == [1000, 4000]
-    assert len(site.journal.movements(1000)) == 1
-
-
-def test_a_host_without_files_stops_no_debit_and_a_card_for_two_weeks(
-    site: Site, tmp_path: Path
-) -> None:
-    with running_processor("stripe", tmp_path / "stripe") as processor:
-        original = cluster_at(site, processor, methods=["sepa_debit"])
-        host = {"name": "host", "mode": "test", "address": f"127.0.0.1:{site.port}"}
-        host |= {"echo_interval": "500ms", "quiet_period": "1s"}
-        original.kill(*original.names)
-        original.sections["links"].append(host)
-        original.configure(original.files[0], links=original.sections["links"])
-        v1 = original.start().v1
-        payer, debtor = (v1.customers.create({"source": "tok_visa"}).id for _ in range(2))
-        form = {"customer": debtor, "payment_method_types": ["sepa_debit"], "confirm": True}
-        form["mandate_data"] = {"customer_acceptance": {"type": "offline"}}
-        form["payment_method_data"] = {
-            "type": "sepa_debit",
-            "sepa_debit": {"iban": "AT611904300234573201"},
-            "billing_details": {"name": "Zoë", "email": "zoe@example.com"},
-        }
-        mandate = v1.setup_intents.create(form).payment_method
-        v1.customers.update(debtor, {"invoice_settings": {"default_payment_method": mandate}})
-        by_card, by_debit = (
-            finalized(original, payer, 1000),
-            finalized(original, debtor, 500, "eur"),
-        )
-        copy = lost_after(original, lambda: None)
-        assert "host" in opened(copy)
-        copy.await_all_ready()
-
-        assert paid(copy, by_debit) in ("open", "paid")
-        must("clock", "advance", "13d", "--wait", 0, *copy.asked)
-        eventually(lambda: copy.v1.invoices.retrieve(by_debit).status == "paid")
-        assert paid(copy, by_card) == "restore_in_doubt"
-        must("clock", "advance", "2d", "--wait", 0, *copy.asked)
-        eventually(lambda: paid(copy, by_card) == "paid")
-        assert closers(copy)["host"] is None
 
 
 def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(

@@ -158,7 +158,8 @@ actor RestoreGuard: LoopActor {
         guard verdict == .send else { return verdict }
         let own = invoice.clues(of: payment, paying: nil, doubt)
         let sale = await LostCharges(shard).firstUnclaimedSale(of: invoice.owner) {
-            own.likeness(to: $0) == .amount && rule.verdict(on: own, among: [$0]) != .send
+            own.likeness(to: $0) == .amount
+                && rule.verdict(on: own, among: [$0]) == .hold(.unclaimed, $0)
         }
         return sale.map { .hold(.unclaimed, $0) } ?? .send
     }
