@@ -139,7 +139,7 @@ public enum BillingEngine {
             work.put(invoice)
         case .replacePayment(let id):
             guard var invoice = try open(id, in: work) else { return }
-            restored.replacePayment(of: &invoice)
+            try restored.replacePayment(of: &invoice)
             work.put(invoice)
         case .recount(let id, let payment, let amount):
             guard var invoice = try open(id, in: work) else { return }

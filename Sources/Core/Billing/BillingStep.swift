@@ -56,6 +56,8 @@ public struct CollectionProgress: Hashable, Sendable {
         case debiting
         /// The card is authorized, and its capture is delayed. The subscription is active too.
         case authorized
+        /// That authorization has ended without a capture, and its payment with it.
+        case lapsed
         /// The payer has to pass a challenge. `isPending` if a processor may then charge unasked.
         case challenged(isPending: Bool)
         /// `isFinal` for the declines that wait for another card.

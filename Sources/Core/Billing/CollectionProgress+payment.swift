@@ -22,7 +22,7 @@ extension CollectionProgress {
             // The reason of a scheme's code would speak of the card.
             let hasCode = attempt.failure?.responseCode.isEmpty == false
             if attempt.hasLapsed {
-                fault = Fault(.failed(.processingError), RefusalRow(.gateway, .afterFault))
+                fault = .endedHold
             } else if let row, let reason {
                 fault = Fault(.failed(hasCode ? .processorRefused : reason), row)
             }
@@ -113,6 +113,10 @@ extension CollectionProgress {
         let canPass: Bool
         /// Whether the attempt went to a link with a credential.
         public var hasKey = false
+
+        public static var endedHold: Fault? {
+            Fault(.failed(.processingError), RefusalRow(.gateway, .afterFault))
+        }
 
         /// Whether a wrong, revoked or missing credential fails in this way.
         var fitsKey: Bool {

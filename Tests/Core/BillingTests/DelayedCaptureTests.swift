@@ -47,6 +47,7 @@ struct DelayedCaptureTests {
         try world.give(.hold(id))
         try world.report(.authorized, of: id)
         #expect(world[id].collection == .held && world[id].due == nil)
+        #expect(throws: BillingRefusal.self) { try world.run(.markUncollectible(id)) }
         var named = InvoiceAttempt()
         named.method = world.attachCard()
         #expect(throws: BillingRefusal.self) { try world.run(.payInvoice(id, named)) }
@@ -55,12 +56,28 @@ struct DelayedCaptureTests {
         #expect(try directive(of: id) == .followPayment(#require(world[id].payment), of: id))
     }
 
-    @Test("after the authorization has expired, a request begins another attempt")
-    func expiry() throws {
-        let (_, id) = try authorized()
-        try world.give(.hold(id))
-        try world.report(.failed(isFinal: false, needsAuthentication: false), of: id)
-        #expect(world[id].collection == .held && !world[id].isSubmitted)
+    @Test("the capture leaves a newer default as it is")
+    func newerDefault() throws {
+        world.issuer = .declines
+        let subscription = try world.subscribe(world.price(1000)) { $0.savesDefaultMethod = true }
+        try world.report(.authorized, of: world.last.id)
+        let newer = world.attachCard()
+        try world.update(subscription) { $0.defaultMethod = .set(newer) }
+        try world.report(.succeeded(amount: 1000), of: world.last.id)
+        #expect(world[subscription].defaultMethod == newer)
+    }
+
+    @Test("a lapsed authorization gives it a second payment", arguments: [true, false])
+    func expiry(isHeld: Bool) throws {
+        let (subscription, id) = try authorized()
+        let first = try #require(world[id].payment)
+        if isHeld { try world.give(.hold(id)) }
+        try world.report(.lapsed, of: id)
+        #expect(try directive(of: id) == .followPayment(first, of: id))
+        try world.give(.replacePayment(id))
+        #expect(world[id].payment != first && !world[id].isSubmitted)
+        #expect((world[id].collection == .held) == isHeld)
+        #expect(world[subscription].status == (isHeld ? .active : .pastDue))
         world.issuer = .approves
         try world.run(.payInvoice(id, InvoiceAttempt()))
         #expect(world[id].amountPaid == 1000)

@@ -214,13 +214,19 @@ struct Collecting {
         let (dunning, isDirected) = (Dunning(work: work), progress.isDirected && isNew)
         if isDirected { begin(&invoice, isDirected: true) }
         let wasChallenged = invoice.waitsFor == .payer && !isDirected
-        if invoice.waitsFor == .acquirer, progress.state != .authorized { invoice.waitsFor = nil }
+        let wasAuthorized = invoice.waitsFor == .acquirer
+        if wasAuthorized { invoice.waitsFor = nil }
         switch progress.state {
+        case .authorized where wasAuthorized: invoice.waitsFor = .acquirer
+        case .lapsed:
+            // A request gets the second payment with its attempt. Otherwise the timer makes it.
+            if case .requested = invoice.collection { return }
+            begin(&invoice, isDirected: false)
+            invoice.waitsFor = .acquirer
         case .pending:
             begin(&invoice, isDirected: false)
             invoice.waitsFor = nil
         case .debiting, .authorized:
-            guard invoice.waitsFor != .acquirer else { return }
             begin(&invoice, isDirected: false)
             guard !invoice.isSubmitted else { return }
             invoice.waitsFor = progress.state == .debiting ? .bank : .acquirer
@@ -256,7 +262,9 @@ struct Collecting {
             if case .running(true, _) = invoice.collection { invoice.attemptCount += 1 }
             try TentativeInvoice(work: work).confirm(&invoice)
             try Settling(work: work).pay(&invoice, amount: amount)
-            try Standing(work: work).recover(by: invoice, saving: progress.method)
+            // The customer may have chosen another default since the authorization.
+            try Standing(work: work)
+                .recover(by: invoice, saving: wasAuthorized ? nil : progress.method)
         }
     }
 

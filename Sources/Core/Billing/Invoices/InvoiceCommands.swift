@@ -258,6 +258,9 @@ struct InvoiceCommands {
             throw .invalid("You can only pass in open invoices. This invoice isn't open.")
         }
         try requireRest(of: &invoice)
+        guard invoice.waitsFor != .acquirer else {
+            throw .invalid("This invoice has an authorized payment. Pay or void it instead.")
+        }
         try Settling(work: work).writeOff(&invoice)
         work.put(invoice)
     }

@@ -27,11 +27,18 @@ struct RestoredInvoice {
         }
     }
 
-    /// Its attempt stays due.
-    func replacePayment(of invoice: inout Invoice) {
-        guard invoice.status == .open, !invoice.isRunning,
-            invoice.payment == work.ids.payment(of: invoice.id)
-        else { return }
+    /// An attempt that is due stays so. That of a lapsed authorization ends.
+    func replacePayment(of invoice: inout Invoice) throws(BillingStop) {
+        guard invoice.takesMoney, invoice.payment == work.ids.payment(of: invoice.id) else {
+            return
+        }
+        if invoice.waitsFor == .acquirer, invoice.interrupted == .held {
+            // Its payer may have paid, and must not be asked again.
+            (invoice.collection, invoice.interrupted, invoice.waitsFor) = (.held, .none, nil)
+        } else if invoice.waitsFor == .acquirer, let fault = CollectionProgress.Fault.endedHold {
+            try Dunning(work: work).excuse(&invoice, fault)
+        }
+        guard !invoice.isRunning else { return }
         let id = work.ids.secondPayment(of: invoice.id)
         invoice.finalization?.payment = id
         (invoice.followedVersion, invoice.chargeNumber) = (0, nil)

@@ -7,7 +7,8 @@ struct Settling {
     let work: BillingWork
 
     func pay(_ invoice: inout Invoice, amount: Int64) throws(BillingStop) {
-        let wasRunning = invoice.isRunning
+        // A lost sale pays in place of a delayed capture.
+        let wasRunning = invoice.isRunning && invoice.waitsFor != .acquirer
         invoice.status = .paid(at: work.now, isOutOfBand: false)
         (invoice.amountPaid, invoice.isAttempted) = (amount, true)
         close(&invoice, cancelsPayment: false)

@@ -122,9 +122,10 @@ package struct AdoptionClerk {
     package func listing(_ facts: [ShardEvent]) async -> [ShardEvent] {
         var (ends, listed) = ([String: PaymentID](), [ShardEvent]())
         for case .payment(_, _, let events) in facts {
-            guard case .created(let new)? = events.first, new.terms.capture == .automatic,
+            guard case .created(let new)? = events.first,
                 let digits = new.method?.instrument.lastFour, !Self.namesPayment(events)
             else { continue }
+            if new.terms.capture == .manual, await !mayBeDelayedCapture(new, events) { continue }
             let owner = MerchantMode(merchant: new.merchant, isLive: new.isLive)
             for list: AdoptedKey.List in [
                 .all(owner), .alike(new.terms.amount, digits: digits, owner),
@@ -136,6 +137,16 @@ package struct AdoptionClerk {
             }
         }
         return listed
+    }
+
+    /// Only the copy of an earlier restore has charged invoices by a hold and its capture.
+    private func mayBeDelayedCapture(_ hold: PaymentCreated, _ events: [PaymentEvent]) async -> Bool
+    {
+        guard events.contains(where: { if case .captured = $0 { true } else { false } }),
+            let doubt = await replica.windowOfDoubt().newest(isLive: hold.isLive)
+        else { return false }
+        // A closed copy has only the windows of earlier restores.
+        return await shard.isClosed || doubt.oldestEnd < doubt.end
     }
 
     private static func namesPayment(_ events: [PaymentEvent]) -> Bool {

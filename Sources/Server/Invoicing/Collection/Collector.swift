@@ -51,6 +51,13 @@ struct Collector: Sendable {
         switch (directive, payment) {
         case (.followPayment, let payment?) where payment.hasDelayedCapture:
             await decide(onAuthorized: payment, errand)
+        case (.followPayment, let payment?)
+        where invoice.waitsFor == .acquirer && invoice.isRunning
+            && InvoicePayment(shard).isEndedHold(payment, of: invoice):
+            // A further restore may have lost its capture.
+            let end = shard.window.newest(isLive: owner.isLive)?.end
+            let isOld = end.map { end in payment.attempts.allSatisfy { $0.created < end } } == true
+            if !isOld || !shard.window.mayLackAttempts(of: owner) { await errand.replace(payment) }
         case (.cancelPayment, let payment?) where payment.hasDelayedCapture:
             let reason: CancellationReason = invoice.paidAt == nil ? .automatic : .duplicate
             _ = await errand.run(.cancelPayment(payment.id, reason: reason))
@@ -170,15 +177,11 @@ struct Collector: Sendable {
     private func decide(onAuthorized payment: Payment, _ errand: Errand) async {
         let invoice = errand.invoice
         guard invoice.waitsFor == .acquirer else { return await follow(payment.id, of: invoice.id) }
-        // Only a held invoice takes a request meanwhile.
-        let isReleased =
-            if case .requested(let attempt) = invoice.collection { !attempt.isAutomatic } else {
-                false
-            }
-        switch isReleased ? .clear : await restore.verdict(onAuthorized: payment, of: invoice) {
-        case .clear: _ = await errand.run(.capturePayment(payment.id, amount: nil, isFinal: true))
-        case .wait: break
-        case .hold: await errand.commit(.hold(invoice.id))
+        switch await restore.verdict(onAuthorized: payment, of: invoice) {
+        case .wait where !invoice.isReleased: break
+        case .hold where !invoice.isReleased: await errand.commit(.hold(invoice.id))
+        case .clear, .wait, .hold:
+            _ = await errand.run(.capturePayment(payment.id, amount: nil, isFinal: true))
         case .adopt(let charge): await errand.adopt(charge)
         case .claim(let charge):
             await errand.adopt(charge, claimingFor: payment.attempts.last?.method.id)
@@ -294,6 +297,13 @@ extension BillingDecision.Directive {
         case .cancelPayment(let payment, let invoice), .followPayment(let payment, let invoice):
             (invoice, payment)
         }
+    }
+}
+
+extension Invoice {
+    /// Whether the merchant has asked to capture its authorization. Only a held one takes that.
+    fileprivate var isReleased: Bool {
+        if case .requested(let attempt) = collection { !attempt.isAutomatic } else { false }
     }
 }
 

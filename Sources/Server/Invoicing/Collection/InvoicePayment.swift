@@ -105,7 +105,7 @@ struct InvoicePayment {
         let isHold = payment.isAdopted || payment.attempts.last?.presence.delaysCapture == true
         guard payment.statusName == .canceled,
             isHold && payment.amountCaptured == 0 || payment.hasLostCapture,
-            invoice.status == .open, invoice.payment == payment.id,
+            invoice.takesMoney, invoice.payment == payment.id,
             shard.host.clusterVersion.supports(.adoptionFacts)
         else { return false }
         let ids = BillingIDs(of: invoice.owner) { sha256Digest(of: $0) }
@@ -152,9 +152,9 @@ struct InvoicePayment {
             if fault.lacksCard, await cards.hasProvenKey(for: payment) { progress.fault = nil }
         }
         if isEndedHold(payment, of: invoice) {
-            progress.state = .failed(isFinal: false, needsAuthentication: false)
-            progress.fault = CollectionProgress.Fault(
-                .failed(.processingError), RefusalRow(.gateway, .afterFault))
+            let failed = CollectionProgress.State.failed(isFinal: false, needsAuthentication: false)
+            progress.state = invoice.waitsFor == .acquirer ? .lapsed : failed
+            progress.fault = .endedHold
         }
         // A payment whose money a restore has adopted elsewhere ends as a duplicate.
         if payment.statusName == .canceled, invoice.takesMoney,

@@ -104,16 +104,20 @@ actor RestoreGuard: LoopActor {
         of payment: Payment, _ invoice: Invoice, paying method: PaymentMethodSnapshot,
         isCompared: Bool
     ) async -> Bool {
-        guard method.instrument.card != nil, invoice.testClock == nil,
+        let hosts = shard.window.all.filter {
+            $0.isLive == payment.isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
+        }
+        guard method.instrument.card != nil, invoice.testClock == nil, !hosts.isEmpty,
             // A session may be paid without its invoice, and is a payment like any other.
             payment.terms.details.session == nil,
             shard.host.clusterVersion.supports(.adoptionFacts),
-            let doubt = shard.window.newest(isLive: payment.isLive), !hosts(of: doubt).isEmpty,
+            let doubt = shard.window.newest(isLive: payment.isLive),
             invoice.earliestCharge < doubt.end,
             shard.clock.now(isLive: payment.isLive)
                 < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
         else { return false }
-        if await awaitsHosts(of: doubt) { return true }
+        if hosts.contains(where: { $0.mayLackAttempts(isLive: payment.isLive) }) { return true }
+        if await hasLinesWithoutMerchant(doubt) { return true }
         guard !isCompared else { return false }
         return await ruling(onRequest: invoice, payment, method, doubt) != .send
     }
@@ -124,27 +128,19 @@ actor RestoreGuard: LoopActor {
             let attempt = payment.attempts.last, let lastDay = attempt.lastDayOfHold
         else { return .clear }
         // Taken before the reads, as records close their window after their last adoption.
-        let awaits = await awaitsHosts(of: doubt)
+        var awaits = shard.window.mayLackAttempts(of: invoice.owner)
+        if !awaits { awaits = await hasLinesWithoutMerchant(doubt) }
         var found = await ruling(onRequest: invoice, payment, attempt.method, doubt)
         switch found {
-        case .same, .claim: break
+        case .same(let charge), .claim(let charge):
+            // The merchant may have refunded it, and asked the payer to pay again.
+            if let id = charge.id, await shard.replica.payment(id)?.amountRefunded ?? 0 > 0 {
+                found = .hold(.twin, charge)
+            }
         // Without any sign of a lost sale, the hold must not expire.
         default: if awaits, shard.clock.now(isLive: payment.isLive) < lastDay { found = .wait }
         }
         return found == .wait ? .wait : await verdict(of: found, doubt)
-    }
-
-    private func hosts(of doubt: Doubt) -> [Doubt] {
-        shard.window.all.filter {
-            $0.isLive == doubt.isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
-        }
-    }
-
-    private func awaitsHosts(of doubt: Doubt) async -> Bool {
-        if hosts(of: doubt).contains(where: { $0.mayLackAttempts(isLive: doubt.isLive) }) {
-            return true
-        }
-        return await hasLinesWithoutMerchant(doubt)
     }
 
     /// Only a sale of the invoice's amount stops a request. Its line may lack the card's digits,
