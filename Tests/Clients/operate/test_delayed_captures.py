@@ -134,6 +134,8 @@ def test_a_sale_without_digits_leaves_the_authorized_card_to_the_merchant(site: 
 
     must("clock", "advance", "7d", *copy.asked)
     eventually(lambda: [it.status for it in intents(copy, 1000)].count("canceled") == 2)
+    await_status(copy, 1000, "requires_payment_method")
+    assert "<form" in Visitor(copy.v1.invoices.retrieve(forgotten).hosted_invoice_url).source
     assert by_api(copy, forgotten) == "paid"
     assert received(copy) == [1000] * 3
     eventually(lambda: len(site.journal.movements(1000)) == 3)

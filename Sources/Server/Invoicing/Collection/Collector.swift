@@ -52,7 +52,7 @@ struct Collector: Sendable {
         case (.followPayment, let payment?) where payment.hasDelayedCapture:
             await decide(onAuthorized: payment, errand)
         case (.followPayment, let payment?)
-        where invoice.waitsFor == .acquirer && invoice.isRunning
+        where invoice.waitsFor == .acquirer && !invoice.isReleased
             && InvoicePayment(shard).isEndedHold(payment, of: invoice):
             // A further restore may have lost its capture.
             let end = shard.window.newest(isLive: owner.isLive)?.end
