@@ -6,6 +6,7 @@ import Gateway
 import Payments
 import Primitives
 import Records
+import Vault
 
 // An invoice stays due until its directive is done, so any leader repeats it.
 //
