@@ -73,10 +73,7 @@ struct BillingTimer {
         let deadline = shard.loop.now + Self.attemptPatience
         guard await collector.perform(directive, from: input, of: record.owner, deadline: deadline),
             case .invoice(let invoice) = record
-        else {
-            if case .attempt = directive { return .blocked }
-            return Invoice(record: record)?.waitsFor == .acquirer ? .blocked : .none
-        }
+        else { return if case .attempt = directive { .blocked } else { .none } }
         return await .done(next: [id] + waiting(for: invoice))
     }
 

@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 import stripe
@@ -30,11 +31,15 @@ def by_api(cluster: SiteCluster, invoice: str, **form: object) -> str:
     return cluster.v1.invoices.pay(invoice, form).status
 
 
+def page_of(cluster: SiteCluster, invoice: str) -> Visitor:
+    """At this cluster: the invoice's address is that of the original."""
+    path = urlsplit(cluster.v1.invoices.retrieve(invoice).hosted_invoice_url).path
+    return Visitor(cluster.base + path)
+
+
 def on_page(cluster: SiteCluster, invoice: str, number: str = cards.VISA) -> str:
     """The words that the payer sees afterwards."""
-    return (
-        Visitor(cluster.v1.invoices.retrieve(invoice).hosted_invoice_url).send(**card(number)).words
-    )
+    return page_of(cluster, invoice).send(**card(number), email="ada@example.com").words
 
 
 def intents(cluster: SiteCluster, amount: int) -> list[Any]:
@@ -44,7 +49,12 @@ def intents(cluster: SiteCluster, amount: int) -> list[Any]:
 
 
 def await_status(cluster: SiteCluster, amount: int, status: str) -> Any:
-    return eventually(lambda: [it for it in intents(cluster, amount) if it.status == status])[0]
+    def look() -> list[Any]:
+        # An advance ends the backoff of a waiting invoice.
+        must("clock", "advance", "1m", "--wait", 0, *cluster.asked)
+        return [it for it in intents(cluster, amount) if it.status == status]
+
+    return eventually(look)[0]
 
 
 def received(cluster: SiteCluster) -> list[int]:
@@ -135,13 +145,13 @@ def test_a_sale_without_digits_leaves_the_authorized_card_to_the_merchant(site: 
     must("clock", "advance", "7d", *copy.asked)
     eventually(lambda: [it.status for it in intents(copy, 1000)].count("canceled") == 2)
     await_status(copy, 1000, "requires_payment_method")
-    assert "<form" in Visitor(copy.v1.invoices.retrieve(forgotten).hosted_invoice_url).source
+    assert "<form" in page_of(copy, forgotten).source
     assert by_api(copy, forgotten) == "paid"
     assert received(copy) == [1000] * 3
     eventually(lambda: len(site.journal.movements(1000)) == 3)
 
 
-def test_a_host_without_files_delays_a_capture_until_the_last_day_and_no_debit(
+def test_a_host_without_files_holds_an_authorized_invoice_on_the_last_day_and_no_debit(
     site: Site, tmp_path: Path
 ) -> None:
     with running_processor("stripe", tmp_path / "stripe") as processor:
@@ -172,7 +182,9 @@ def test_a_host_without_files_delays_a_capture_until_the_last_day_and_no_debit(
         eventually(lambda: copy.v1.invoices.retrieve(by_debit).status == "paid")
         assert received(copy) == [500]
         must("clock", "advance", "84h", "--wait", 0, *copy.asked)
-        await_status(copy, 1000, "succeeded")
+        eventually(lambda: copy.v1.invoices.list({"held": True}).data)
+        assert received(copy) == [500]
+        assert by_api(copy, early) == "paid"
         must("clock", "advance", "8d", "--wait", 0, *copy.asked)
         assert by_api(copy, late) == "paid"
         windows = must("backup", "window", *copy.asked)

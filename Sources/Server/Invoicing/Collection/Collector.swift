@@ -17,7 +17,7 @@ import Vault
 //                       ├─ no link, vault or room ───▶ nothing: it stays due, and does not count
 //                       └─ refused ──────────────────▶ as the table of refusals says
 //
-//   delayed capture ─▶ a host's records are awaited ─▶ wait, until the hold's last day
+//   delayed capture ─▶ a host's records are awaited ─▶ wait; on its last day, hold the invoice
 //                   ─▶ a lost sale fits ─────────────▶ adopt it, and cancel the payment
 //                   ─▶ one has only the amount ──────▶ hold the invoice
 //                   ─▶ none, or the merchant's word ─▶ capture

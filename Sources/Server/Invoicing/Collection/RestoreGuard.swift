@@ -26,7 +26,7 @@ actor RestoreGuard: LoopActor {
     /// The adopted charges that have stopped an invoice, and the time at which they first did.
     private var unclaimed: [PaymentID: Timestamp] = [:]
     /// By `isLive`.
-    private var lineChecks: [Bool: (hasAny: Bool, at: MonotonicInstant)] = [:]
+    private var lineChecks: [Bool: (amounts: Set<Money?>, at: MonotonicInstant)] = [:]
     /// The results of `LostSales.charges`.
     private var searches: [MerchantMode: (charges: [PaymentID], at: MonotonicInstant)] = [:]
 
@@ -104,20 +104,16 @@ actor RestoreGuard: LoopActor {
         of payment: Payment, _ invoice: Invoice, paying method: PaymentMethodSnapshot,
         isCompared: Bool
     ) async -> Bool {
-        let hosts = shard.window.all.filter {
-            $0.isLive == payment.isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
-        }
-        guard method.instrument.card != nil, invoice.testClock == nil, !hosts.isEmpty,
+        guard method.instrument.card != nil, invoice.testClock == nil,
             // A session may be paid without its invoice, and is a payment like any other.
             payment.terms.details.session == nil,
             shard.host.clusterVersion.supports(.adoptionFacts),
             let doubt = shard.window.newest(isLive: payment.isLive),
-            invoice.earliestCharge < doubt.end,
+            invoice.earliestCharge < doubt.end, !hosts(in: doubt).isEmpty,
             shard.clock.now(isLive: payment.isLive)
                 < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
         else { return false }
-        if hosts.contains(where: { $0.mayLackAttempts(isLive: payment.isLive) }) { return true }
-        if await hasLinesWithoutMerchant(doubt) { return true }
+        if await hostsMayHide(payment, doubt) { return true }
         guard !isCompared else { return false }
         return await ruling(onRequest: invoice, payment, method, doubt) != .send
     }
@@ -128,19 +124,39 @@ actor RestoreGuard: LoopActor {
             let attempt = payment.attempts.last, let lastDay = attempt.lastDayOfHold
         else { return .clear }
         // Taken before the reads, as records close their window after their last adoption.
-        var awaits = shard.window.mayLackAttempts(of: invoice.owner)
-        if !awaits { awaits = await hasLinesWithoutMerchant(doubt) }
-        var found = await ruling(onRequest: invoice, payment, attempt.method, doubt)
+        let awaitsRecords = shard.window.mayLackAttempts(of: invoice.owner)
+        let awaitsHosts = await hostsMayHide(payment, doubt)
+        let found = await ruling(onRequest: invoice, payment, attempt.method, doubt)
         switch found {
         case .same(let charge), .claim(let charge):
             // The merchant may have refunded it, and asked the payer to pay again.
             if let id = charge.id, await shard.replica.payment(id)?.amountRefunded ?? 0 > 0 {
-                found = .hold(.twin, charge)
+                return .hold
             }
-        // Without any sign of a lost sale, the hold must not expire.
-        default: if awaits, shard.clock.now(isLive: payment.isLive) < lastDay { found = .wait }
+        default:
+            let hasTime = shard.clock.now(isLive: payment.isLive) < lastDay
+            if awaitsHosts { return hasTime ? .wait : .hold }
+            // A processor's window may outlast every hold, and its keys stop most repetitions.
+            if awaitsRecords, hasTime { return .wait }
         }
-        return found == .wait ? .wait : await verdict(of: found, doubt)
+        return await verdict(of: found, doubt)
+    }
+
+    private func hosts(in doubt: Doubt) -> [Doubt] {
+        shard.window.all.filter {
+            $0.isLive == doubt.isLive && !$0.isBank && $0.kind != .books && $0.kind != .statements
+        }
+    }
+
+    /// Whether a lost sale of the payment's amount may yet be adopted.
+    private func hostsMayHide(_ payment: Payment, _ doubt: Doubt) async -> Bool {
+        if hosts(in: doubt).contains(where: { $0.mayLackAttempts(isLive: doubt.isLive) }) {
+            return true
+        }
+        let own = payment.terms.amount
+        return await linesWithoutMerchant(doubt).contains {
+            $0 == own || $0?.currency != own.currency
+        }
     }
 
     /// Only a sale of the invoice's amount stops a request. Its line may lack the card's digits,
@@ -208,7 +224,7 @@ actor RestoreGuard: LoopActor {
         let own = invoice.clues(of: payment, paying: method, doubt)
         let verdict = await ruling(by: rule, onChargesOf: invoice, payment, method, doubt)
         guard verdict == .send, rule.age == .old else { return verdict }
-        if await hasLinesWithoutMerchant(doubt) {
+        if await !linesWithoutMerchant(doubt).isEmpty {
             return rule.verdict(on: own, among: [ChargeClues()])
         }
         let other = await lost.firstUnclaimedSale(of: invoice.owner) {
@@ -266,7 +282,7 @@ actor RestoreGuard: LoopActor {
         let rule = LostCharges(shard).rule(for: .invoice, of: owner, age: .old)
         let own = ChargeClues(owner: owner)
         guard rule.verdictWithoutCharges == .send else { return rule.verdictWithoutCharges }
-        if isSearching, await hasLinesWithoutMerchant(doubt) {
+        if isSearching, await !linesWithoutMerchant(doubt).isEmpty {
             searches = [:]
             return rule.verdict(on: own, among: [ChargeClues()])
         }
@@ -285,11 +301,11 @@ actor RestoreGuard: LoopActor {
         return .send
     }
 
-    /// Whether a counterpart has a charge that waits for an operator to name its merchant. Its
-    /// break stays in the shard that has sent it, which may have split since.
-    private func hasLinesWithoutMerchant(_ doubt: Doubt) async -> Bool {
+    /// The amounts of the charges that wait for an operator to name their merchants; nil for an
+    /// unknown one. A break stays in the shard that has sent it, which may have split since.
+    private func linesWithoutMerchant(_ doubt: Doubt) async -> Set<Money?> {
         if let check = lineChecks[doubt.isLive], loop.now < check.at + Self.lineCheckLifetime {
-            return check.hasAny
+            return check.amounts
         }
         var (breaks, group) = (await shard.replica.openBreaks(), shard.group)
         let directory = shard.place.directory
@@ -306,10 +322,10 @@ actor RestoreGuard: LoopActor {
                     ClearingAsk.within(slots, .breaks(areOpen: true)),
                     deadline: loop.now + .seconds(10)),
                 more.count < ClearingBreak.listedCountMax
-            else { return true }
+            else { return [nil] }
             (breaks, group) = (breaks + more, parent)
         }
-        let hasAny = breaks.contains { found in
+        let lines = breaks.filter { found in
             // A merchant's own account yields no charge of another, and must not hold all up.
             guard let line = found.line, let source = shard.window[found.source] else {
                 return false
@@ -317,8 +333,11 @@ actor RestoreGuard: LoopActor {
             return !line.isRefund && found.since >= doubt.oldestEnd
                 && source.isLive == doubt.isLive && source.merchant == nil
         }
-        lineChecks[doubt.isLive] = (hasAny, loop.now)
-        return hasAny
+        // A processor's line may be net of its fee.
+        let amounts = Set<Money?>(
+            lines.map { found in if case .host? = found.line { found.difference } else { nil } })
+        lineChecks[doubt.isLive] = (amounts, loop.now)
+        return amounts
     }
 }
 
