@@ -62,6 +62,10 @@ def received(cluster: SiteCluster) -> list[int]:
     return sorted(it.amount_received for it in payments if it.amount_received)
 
 
+def at_host(site: Site, amount: int) -> list[str]:
+    return sorted(it["state"] for it in site.journal.movements(amount))
+
+
 def restored(original: SiteCluster, unarchived: Callable[[], object]) -> SiteCluster:
     copy = lost_after(original, unarchived)
     opened(copy)
@@ -111,7 +115,7 @@ def test_a_second_payment_takes_the_lost_sale_and_a_first_is_captured(
     pay(copy, late)
     assert received(copy) == [1000, 2000, 3000, 4000]
     assert {it.status for it in copy.v1.invoices.list()} == {"paid"}
-    assert len(site.journal.movements(1000)) == 1
+    eventually(lambda: at_host(site, 1000) == ["captured", "reversed"])
     told = [it.type for it in copy.v1.events.list({"limit": 100}) if waiting.id in str(it.data)]
     assert told.count("payment_intent.succeeded") == told.count("charge.succeeded") == 1
     assert "payment_intent.processing" in told
@@ -148,7 +152,7 @@ def test_a_sale_without_digits_leaves_the_authorized_card_to_the_merchant(site: 
     assert "<form" in page_of(copy, forgotten).source
     assert by_api(copy, forgotten) == "paid"
     assert received(copy) == [1000] * 3
-    eventually(lambda: len(site.journal.movements(1000)) == 3)
+    eventually(lambda: at_host(site, 1000).count("captured") == 3)
 
 
 def test_a_host_without_files_holds_an_authorized_invoice_on_the_last_day_and_no_debit(
