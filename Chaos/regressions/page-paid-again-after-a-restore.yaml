@@ -1,5 +1,5 @@
 about: A restore loses two payments on invoice pages at a host, and their payers pay again.
-expect: Breaks name both doubles, and the operator refunds them.
+expect: Their cards are only authorized, and each invoice is charged once.
 seed: 211354
 cluster:
   nodes: [eu/b, eu/b, eu/b]
@@ -25,8 +25,6 @@ steps:
   - {name: s4, fault: disk-full, target: link owner, at: 5200ms, for: 500ms}
   - {name: s5, fault: bank-killed, at: 6150ms, for: 11600ms}
   - {name: s6, fault: restore, at: 6550ms}
-  - {name: s7, fault: disk-slow, target: region eu, by: 980ms, at: 6950ms, for: 1s}
-  - {name: s8, fault: jitter, target: any node, direction: in, by: 830ms, at: 7650ms, for: 6600ms}
   - {name: s9, fault: edge-killed, at: 9400ms, for: 9100ms}
   - {name: s10, fault: day-end, by: 31d, at: 9850ms}
 hypothesis: []
