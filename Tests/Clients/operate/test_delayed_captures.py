@@ -190,6 +190,6 @@ def test_a_host_without_files_holds_an_authorized_invoice_on_the_last_day_and_no
         assert received(copy) == [500]
         assert by_api(copy, early) == "paid"
         must("clock", "advance", "8d", "--wait", 0, *copy.asked)
-        assert by_api(copy, late) == "paid"
-        windows = must("backup", "window", *copy.asked)
-        assert [it.get("closed_by") for it in windows if it["source"] == "host"] == [None]
+        assert by_api(copy, late) == "open"
+        must("backup", "close-window", "host", "--note", "none in its portal", *copy.asked)
+        await_status(copy, 2000, "succeeded")

@@ -109,9 +109,7 @@ actor RestoreGuard: LoopActor {
             payment.terms.details.session == nil,
             shard.host.clusterVersion.supports(.adoptionFacts),
             let doubt = shard.window.newest(isLive: payment.isLive),
-            invoice.earliestCharge < doubt.end, !hosts(in: doubt).isEmpty,
-            shard.clock.now(isLive: payment.isLive)
-                < doubt.end.advanced(byMilliseconds: Self.waitMilliseconds)
+            invoice.earliestCharge < doubt.end, !hosts(in: doubt).isEmpty
         else { return false }
         if await hostsMayHide(payment, doubt) { return true }
         guard !isCompared else { return false }

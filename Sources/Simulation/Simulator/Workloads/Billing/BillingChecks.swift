@@ -116,9 +116,11 @@ struct BillingChecks {
             $0.statusName == .succeeded && $0.attempts.count > 1
         }
         let replaced = adopted.filter { $0.statusName == .canceled }.map { _ in "lost_hold_ended" }
+        let delayed = payments.values.filter { $0.attempts.last?.presence.delaysCapture == true }
+            .map { $0.amountReceived > 0 ? "capture_delayed" : "authorization_released" }
         let missed = books.invoices.filter(office.witness.wasMissed)
         let behind = Dictionary(grouping: missed, by: \.subscription).filter { $0.value.count > 1 }
-        return behind.map { _ in "canceled_behind" }
+        return behind.map { _ in "canceled_behind" } + delayed
             + books.invoices.compactMap { $0.billedPeriod == nil ? nil : "period" }
             + adopted.map { _ in "charge_adopted" } + failed.map { _ in "canceled_for_debt" }
             + interrupted.map { _ in "attempt_repeated" }
