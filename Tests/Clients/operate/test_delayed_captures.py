@@ -57,6 +57,12 @@ def await_status(cluster: SiteCluster, amount: int, status: str) -> Any:
     return eventually(look)[0]
 
 
+def held_count(cluster: SiteCluster) -> int:
+    # Other invoices have ten minutes to claim a sale.
+    must("clock", "advance", "11m", *cluster.asked)
+    return len(cluster.v1.invoices.list({"held": True}).data)
+
+
 def received(cluster: SiteCluster) -> list[int]:
     payments = cluster.v1.payment_intents.list()
     return sorted(it.amount_received for it in payments if it.amount_received)
@@ -133,14 +139,9 @@ def test_a_sale_without_digits_leaves_the_authorized_card_to_the_merchant(site: 
         assert "Payment submitted" in on_page(copy, invoice)
     assert by_api(copy, forgotten) == "open"
 
-    def are_held() -> bool:
-        # Other invoices have ten minutes to claim the sale.
-        must("clock", "advance", "11m", *copy.asked)
-        return len(copy.v1.invoices.list({"held": True}).data) == 3
-
     must("clock", "advance", "2d", *copy.asked)
     adopt_line(copy, 1000)
-    eventually(are_held)
+    eventually(lambda: held_count(copy) == 3)
     assert received(copy) == [1000]
     assert by_api(copy, lost, paid_out_of_band=True) == by_api(copy, other) == "paid"
     await_status(copy, 1000, "canceled")
@@ -153,6 +154,25 @@ def test_a_sale_without_digits_leaves_the_authorized_card_to_the_merchant(site: 
     assert by_api(copy, forgotten) == "paid"
     assert received(copy) == [1000] * 3
     eventually(lambda: at_host(site, 1000).count("captured") == 3)
+
+
+def test_a_delayed_capture_that_a_second_restore_loses_is_not_repeated(site: Site) -> None:
+    original = SiteCluster(site).start()
+    invoice = finalized(original, original.v1.customers.create({"source": "tok_visa"}).id, 1000)
+    first = restored(original, lambda: None)
+
+    def unarchived() -> None:
+        assert by_api(first, invoice) == "open"
+        must("backup", "close-window", "acquirer", "--note", "none in its portal", *first.asked)
+        await_status(first, 1000, "succeeded")
+        eventually(lambda: at_host(site, 1000) == ["captured"])
+
+    second = restored(first, unarchived)
+    must("clock", "advance", "2d", *second.asked)
+    adopt_line(second, 1000)
+    assert by_api(second, invoice) == "open"
+    eventually(lambda: held_count(second) == 1)
+    assert at_host(site, 1000).count("captured") == 1
 
 
 def test_a_host_without_files_holds_an_authorized_invoice_on_the_last_day_and_no_debit(

@@ -125,7 +125,7 @@ package struct AdoptionClerk {
             guard case .created(let new)? = events.first,
                 let digits = new.method?.instrument.lastFour, !Self.namesPayment(events)
             else { continue }
-            if new.terms.capture == .manual, await !mayBeDelayedCapture(new, events) { continue }
+            if new.terms.capture == .manual, await !mayBeOfInvoice(new) { continue }
             let owner = MerchantMode(merchant: new.merchant, isLive: new.isLive)
             for list: AdoptedKey.List in [
                 .all(owner), .alike(new.terms.amount, digits: digits, owner),
@@ -139,12 +139,12 @@ package struct AdoptionClerk {
         return listed
     }
 
-    /// Only the copy of an earlier restore has charged invoices by a hold and its capture.
-    private func mayBeDelayedCapture(_ hold: PaymentCreated, _ events: [PaymentEvent]) async -> Bool
-    {
-        guard events.contains(where: { if case .captured = $0 { true } else { false } }),
-            let doubt = await replica.windowOfDoubt().newest(isLive: hold.isLive)
-        else { return false }
+    /// Only the copy of an earlier restore has charged invoices by a hold. Its capture may come in
+    /// a later entry, and invoices ignore it until then.
+    private func mayBeOfInvoice(_ hold: PaymentCreated) async -> Bool {
+        guard let doubt = await replica.windowOfDoubt().newest(isLive: hold.isLive) else {
+            return false
+        }
         // A closed copy has only the windows of earlier restores.
         return await shard.isClosed || doubt.oldestEnd < doubt.end
     }
