@@ -179,7 +179,7 @@ class Errand {
     let intent = first;
     const end = Date.now() + PROCESSING_SECONDS_MAX * 1000;
     while (intent.status === "processing" && Date.now() < end) {
-      if (promptOf(intent) || intent.offline?.expires_at) break;
+      if (promptOf(intent) || intent.offline?.expires_at || intent.processing) break;
       await pause(1000);
       intent = await this.intent(first.client_secret, "", { expand }).catch(() => intent);
     }

@@ -79,6 +79,37 @@ def restored(original: SiteCluster, unarchived: Callable[[], object]) -> SiteClu
     return copy
 
 
+def restored_with_digits(original: SiteCluster, sell: Callable[[], object]) -> SiteCluster:
+    """The line of the lost sale names its card, which the simulated host leaves out."""
+
+    def files_with_sale() -> list[Path]:
+        files = original.site.folder.glob("acquirer.files/in/*.csv")
+        return [it for it in files if "sale," in it.read_text()]
+
+    def unarchived() -> None:
+        sell()
+        must("clock", "advance", "1d", *original.asked)
+        [file] = eventually(files_with_sale)
+        original.kill(*original.names)
+        file.write_text(re.sub(r"(?m)^(.*sale,.*),$", r"\1--4242,", file.read_text()))
+
+    return restored(original, unarchived)
+
+
+def test_a_lost_sale_that_is_refunded_pays_no_invoice(site: Site) -> None:
+    original = SiteCluster(site).start()
+    invoice = finalized(original, original.v1.customers.create({"source": "tok_visa"}).id, 1000)
+    copy = restored_with_digits(original, lambda: by_api(original, invoice))
+    must("clock", "advance", "2d", *copy.asked)
+    adopt_line(copy, 1000)
+    [sale] = [it for it in copy.v1.payment_intents.list() if "sunny_adopted" in it.metadata]
+    copy.v1.refunds.create({"payment_intent": sale.id})
+    assert by_api(copy, invoice) == "open"
+    eventually(lambda: held_count(copy) == 1)
+    assert by_api(copy, invoice) == "paid"
+    assert [it.amount_received for it in intents(copy, 1000)] == [1000]
+
+
 @pytest.mark.parametrize("pay", [by_api, on_page])
 def test_a_second_payment_takes_the_lost_sale_and_a_first_is_captured(
     site: Site, pay: Callable[[SiteCluster, str], str]
@@ -86,24 +117,12 @@ def test_a_second_payment_takes_the_lost_sale_and_a_first_is_captured(
     original = SiteCluster(site).start()
     payer = original.v1.customers.create({"source": "tok_visa"} if pay is by_api else {}).id
     lost, unpaid, late = (finalized(original, payer, amount) for amount in (1000, 2000, 4000))
-
-    def files_with_sale() -> list[Path]:
-        files = site.folder.glob("acquirer.files/in/*.csv")
-        return [it for it in files if "sale," in it.read_text()]
-
-    def unarchived() -> None:
-        pay(original, lost)
-        must("clock", "advance", "1d", *original.asked)
-        [file] = eventually(files_with_sale)
-        original.kill(*original.names)
-        # The simulated host names no card.
-        file.write_text(re.sub(r"(?m)^(.*sale,.*),$", r"\1--4242,", file.read_text()))
-
-    copy = restored(original, unarchived)
+    copy = restored_with_digits(original, lambda: pay(original, lost))
     for invoice in (lost, unpaid):
         assert ("open" if pay is by_api else "Payment submitted") in pay(copy, invoice)
     [waiting] = intents(copy, 2000)
     assert (waiting.status, waiting.amount_capturable) == ("processing", 0)
+    assert waiting.processing.type == "card"
     for refused in (
         lambda: copy.v1.payment_intents.capture(waiting.id),
         lambda: copy.v1.invoices.void_invoice(unpaid),

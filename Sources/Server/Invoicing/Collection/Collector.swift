@@ -58,7 +58,11 @@ struct Collector: Sendable {
             // A further restore may have lost its capture.
             let end = shard.window.newest(isLive: owner.isLive)?.end
             let isOld = end.map { end in payment.attempts.allSatisfy { $0.created < end } } == true
-            if !isOld || !shard.window.mayLackAttempts(of: owner) { await errand.replace(payment) }
+            if isOld, shard.window.mayLackAttempts(of: owner) {
+                await errand.commit(.hold(id))
+            } else {
+                await errand.replace(payment)
+            }
         case (.cancelPayment, let payment?) where payment.hasDelayedCapture:
             let reason: CancellationReason = invoice.paidAt == nil ? .automatic : .duplicate
             _ = await errand.run(.cancelPayment(payment.id, reason: reason))
@@ -128,6 +132,8 @@ struct Collector: Sendable {
         case .wait: return
         case .hold: return await errand.commit(.hold(invoice.id))
         case .adopt(let charge): return await errand.adopt(charge)
+        // The merchant may have refunded it in order to charge anew.
+        case .claim(let charge) where charge.amountRefunded > 0 && !plan.isAutomatic: break
         case .claim(let charge): return await errand.adopt(charge, claimingFor: plan.method)
         }
         if plan.isAutomatic {

@@ -104,7 +104,7 @@ actor RestoreGuard: LoopActor {
         of payment: Payment, _ invoice: Invoice, paying method: PaymentMethodSnapshot,
         isCompared: Bool
     ) async -> Bool {
-        guard method.instrument.card != nil, invoice.testClock == nil,
+        guard method.instrument.regional == nil, invoice.testClock == nil,
             // A session may be paid without its invoice, and is a payment like any other.
             payment.terms.details.session == nil,
             shard.host.clusterVersion.supports(.adoptionFacts),

@@ -50,7 +50,11 @@ extension JSONWriter {
         paymentMethodTypes(
             payment.terms.details.methods, with: payment.method?.instrument.shownKind)
         null("presentment_details")
-        null("processing")
+        if payment.hasDelayedCapture {
+            object("processing") { $0.member("type", "card") }
+        } else {
+            null("processing")
+        }
         prompt(payment)
         member("receipt_email", payment.terms.receiptEmail)
         review(of: payment, expansion)

@@ -731,7 +731,13 @@ components:
                 request_three_d_secure: {$ref: "#/components/schemas/ChallengeRequest"}
         payment_method_types: {type: array, items: {$ref: "#/components/schemas/MethodType"}}
         presentment_details: {type: "null"}
-        processing: {type: "null"}
+        processing:
+          description: Set while an invoice's card is authorized, and its capture is delayed.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [type]
+          properties:
+            type: {type: string, enum: [card]}
         prompt:
           description: Sunny's own, while a payer's phone shows a prompt.
           type: object

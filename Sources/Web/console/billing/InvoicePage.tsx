@@ -48,7 +48,7 @@ async function load(id: string, signal: AbortSignal): Promise<Whole> {
 
 type Props = Whole & { onDone: () => void };
 
-function Pay({ id, invoice, onDone }: Props): JSX.Element {
+function Pay({ id, invoice, life, onDone }: Props): JSX.Element {
   const due = formatAmount(invoice.amount_due, invoice.currency);
   const run = async (_: unknown, key: string): Promise<string> => {
     const { status } = await post<Invoice>(`/v1/invoices/${id}/pay`, {}, { key });
@@ -58,7 +58,9 @@ function Pay({ id, invoice, onDone }: Props): JSX.Element {
   const label = invoice.attempt_count > 0 ? "Retry payment" : "Charge now";
   return (
     <Action kind="primary" submit={`Charge ${due}`} {...{ label, run, onDone }}>
-      <p>Charges {due} to the default payment method of the {owner}.</p>
+      {life?.payment.processing
+        ? <p>Charges {due} to the card that is already authorized.</p>
+        : <p>Charges {due} to the default payment method of the {owner}.</p>}
       {invoice.collection_hold?.reason === "may_be_canceled" && (
         <Check name="checked" label="I have checked that the customer owes this period" required />
       )}
@@ -100,7 +102,7 @@ function Actions(props: Props): JSX.Element | null {
   const { invoice: { status, billing_reason, due_date }, lines, life, onDone } = props;
   const left = life ? amountRefundable(life) : 0;
   const isOwed = (status === "open" || status === "uncollectible")
-    && life?.payment.status !== "processing";
+    && (life?.payment.status !== "processing" || Boolean(props.invoice.collection_hold));
   const canDelete = useCan("develop") && billing_reason === "manual";
   if (!useCan("refund")) return null;
   return (
@@ -257,6 +259,8 @@ export function InvoicePage({ id }: { id: string }): JSX.Element {
               The gateway was restored from a backup, and this invoice may have been paid in the
               time that was lost. Look for the payment at your processor or bank. If it is
               there, mark the invoice as paid. Otherwise charge it.
+              {whole.life?.payment.processing
+                && " A card is authorized for it. Marking it as paid or void releases that money."}
             </Notice>
           )}
           <TaxNotice {...whole} />

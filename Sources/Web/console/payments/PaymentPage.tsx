@@ -68,6 +68,14 @@ function NextStep({ payment }: { payment: Life["payment"] }): JSX.Element | null
     }
     return <Notice>Taken offline. It is sent once an acquirer answers, or fails on {end}.</Notice>;
   }
+  if (payment.processing) {
+    return (
+      <Notice>
+        The card is authorized. The gateway was restored from a backup, so it takes the money only
+        once it knows that the invoice was not paid before. That usually takes two days.
+      </Notice>
+    );
+  }
   if (payment.status === "processing") {
     return <Notice>The bank has not answered yet. This page shows the outcome when it has.</Notice>;
   }
