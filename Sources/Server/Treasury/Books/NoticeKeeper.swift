@@ -57,7 +57,13 @@ struct NoticeKeeper {
                 let money = notice.amount?.money(in: currencies).map(BreakMoney.noted)
                 rows = [.break(found.with(money, in: shard.host.clusterVersion))]
             }
-            isTaken = error != .tooEarly
+            // The records of a restore will bring the capture, and no line repeats an inquiry.
+            let awaitsCapture =
+                error == .broken(.state, PaymentClearing.earlyDispute)
+                && payment.attempts[place.number].isUnresolved
+                && shard.window.mayLackAttempts(
+                    of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive))
+            isTaken = error != .tooEarly && !awaitsCapture
         }
         if clearing.returnsSettlement, var kept = await keptBreak(of: payment) {
             let undone = await BreakDesk(treasury: treasury).undoingCapture(
