@@ -1,5 +1,5 @@
 about: An inquiry at Stripe arrives before the list has brought the lost capture of its payment.
-expect: Stripe repeats the notice, and the payment takes the inquiry.
+expect: The notice is repeated, and the payment takes the inquiry.
 seed: 214746
 cluster:
   nodes: [eu/b, us/b, eu/a]

@@ -30,7 +30,7 @@ struct NoticeKeeper {
         if case .captured(let capture) = notice.fact {
             isVoid = await hasFailed(capture: capture.id, of: payment.id)
         }
-        var (rows, isTaken) = ([MoneyRow](), true)
+        var (rows, isTaken, awaitsCapture) = ([MoneyRow](), true, false)
         do throws(LineFault) {
             guard isOwn else {
                 throw .broken(
@@ -58,12 +58,12 @@ struct NoticeKeeper {
                 rows = [.break(found.with(money, in: shard.host.clusterVersion))]
             }
             // The records of a restore will bring the capture, and no line repeats an inquiry.
-            let awaitsCapture =
+            awaitsCapture =
                 error == .broken(.state, PaymentClearing.earlyDispute)
                 && payment.attempts[place.number].isUnresolved
                 && shard.window.mayLackAttempts(
                     of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive))
-            isTaken = error != .tooEarly && !awaitsCapture
+            isTaken = error != .tooEarly
         }
         if clearing.returnsSettlement, var kept = await keptBreak(of: payment) {
             let undone = await BreakDesk(treasury: treasury).undoingCapture(
@@ -79,7 +79,7 @@ struct NoticeKeeper {
             await treasury.wake()
         }
         await actor.release()
-        return isTaken && !shard.hasEnded
+        return isTaken && !awaitsCapture && !shard.hasEnded
     }
 
     /// Whether a line is of a capture that has failed before its payment adopted it.
