@@ -51,6 +51,12 @@ def show_as_held(route: Route) -> None:
     route.fulfill(json=answer)
 
 
+def show_as_authorized(route: Route) -> None:
+    """The same for a delayed capture."""
+    shown = {"status": "processing", "processing": {"type": "card"}}
+    route.fulfill(json=route.fetch().json() | shown)
+
+
 def test_a_team_refunds_retries_voids_and_cancels_and_sees_it_in_the_charts(tmp_path: Path) -> None:
     with (
         lake_demo(tmp_path / "demo") as demo,
@@ -103,6 +109,11 @@ def test_a_team_refunds_retries_voids_and_cancels_and_sees_it_in_the_charts(tmp_
         expect(tab.main).to_contain_text("restored from a backup")
         tab.begin("Retry payment", {})
         expect(tab.dialog.get_by_role("checkbox")).to_have_attribute("required", "")
+        page.route(re.compile("/v1/payment_intents/"), show_as_authorized)
+        page.reload()
+        expect(tab.main).to_contain_text("A card is authorized for it")
+        tab.begin("Retry payment", {})
+        expect(tab.dialog).to_contain_text("already authorized")
         page.unroute_all(behavior="ignoreErrors")
 
         tab.open(f"customers/{cyd.customer}")
