@@ -147,7 +147,8 @@ extension TransactionActor {
         var end = await sendBy(window)
         while true {
             let input = await result(of: request, of: payment, sendBy: end)
-            guard case .notSent? = input.command,
+            // A processor that has refused it has seen it, and its security code may be gone.
+            guard case .notSent? = input.command, input.first == nil,
                 loop.now + shard.options.sendWithin * 2 < window.deadline,
                 shard.routing.links?.isChangingOwner(link) == true,
                 case let later = await sendBy(SendWindow(end, window.deadline)), later > end

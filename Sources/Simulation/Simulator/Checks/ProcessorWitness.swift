@@ -9,10 +9,11 @@ final class ProcessorWitness: @unchecked Sendable {
     private(set) var lines: [ProcessorLine] = []
     /// An idempotency key hides these from the journal.
     private(set) var repeatedHolds: [String] = []
-    private var keys: Set<String> = []
+    private var calls: [String: String] = [:]
 
-    fileprivate func saw(hold key: String) {
-        if !keys.insert(key).inserted { repeatedHolds.append(key) }
+    fileprivate func saw(hold key: String, _ call: String) {
+        guard let first = calls.updateValue(call, forKey: key) else { return }
+        repeatedHolds.append("\(key), as \(first) and as \(call)")
     }
 
     fileprivate func saw<Value>(_ turn: inout ProcessorTurn, _ act: (inout ProcessorTurn) -> Value)
@@ -47,7 +48,9 @@ struct Witnessed<Processor: SimulatedProcessor>: SimulatedProcessor {
         -> WebResponse
     {
         if Self.group(of: request) == .authorization, let key = request.header("idempotency-key") {
-            witness.saw(hold: request.path + " " + key)
+            let name = JSONText(request.body)?["reference"]?.text ?? "a call"
+            let outcome = fault.map { " (\($0))" } ?? ""
+            witness.saw(hold: request.path + " " + key, "\(name) at \(turn.now)\(outcome)")
         }
         return witness.saw(&turn) { processor.onRequest(request, fault: fault, &$0) }
     }

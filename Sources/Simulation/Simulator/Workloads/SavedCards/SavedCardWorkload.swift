@@ -209,15 +209,34 @@ final class SavedCardWorkload: Workload {
     /// Each attached card pays, or its issuer asks for the payer.
     private func chargeAll(_ attached: [JSONText]) throws -> [String] {
         let ids = attached.compactMap { $0["id"]?.text }
-        let orders = shops.flatMap { shop in
-            shop.methods.filter { ids.contains($0.id) && !book.isGivenUp($0.card) }
-                .map { shop.charge($0, isOffSession: true) }
+        var isDamageFound = false
+        for node in run.gateway.nodes {
+            node.onNotice = { [earlier = node.onNotice] in
+                earlier($0)
+                if case .stateDamaged = $0 { isDamageFound = true }
+            }
         }
-        try world.run(for: .seconds(2))
-        try awaitQuiet()
-        return orders.filter {
+        func charge() throws -> [CardOrder] {
+            let orders = shops.flatMap { shop in
+                shop.methods.filter { ids.contains($0.id) && !book.isGivenUp($0.card) }
+                    .map { shop.charge($0, isOffSession: true) }
+            }
+            try world.run(for: .seconds(2))
+            try awaitQuiet()
+            return orders
+        }
+        var orders = try charge()
+        // A leader that finds a flipped bit only now steps down, and its open attempts fail.
+        if isDamageFound { orders = try charge() }
+        return try orders.filter {
             $0.steps.isDisjoint(with: ["success", "hold", "authentication_required"])
-        }.map { "P1 card \($0.card.mark) does not pay: \($0.path ?? "") \($0.steps.sorted())" }
+        }.map { order in
+            let attempts = try GatewaySnapshot.read(run.gateway).payments
+                .first { order.path?.hasSuffix("/\($0.id)") == true }?.attempts
+                .map { "\($0.trace.link) \($0.state) \($0.refusal?.text ?? "")" }
+            return "P1 card \(order.card.mark) does not pay: \(order.path ?? "") "
+                + "\(order.steps.sorted()) after \(attempts ?? [])"
+        }
     }
 
     /// An account at Adyen without new rows has no report that could close its window of doubt, so
