@@ -11,7 +11,7 @@ public import Payments
 //   done       acknowledged                   a pending refund is paid; the unproven close
 //                                             of an offline attempt is proven
 //   refused    refused; a close behind a      a refund is returned
-//              proven one is acknowledged
+//              proven end is acknowledged
 //   returned   made, and returned             a refund is returned
 //   ended      declined, or a page closed; a  an open hold is canceled; otherwise as `done`
 //              capture of all is refused
@@ -189,11 +189,14 @@ extension Payment {
     }
 
     /// An approval that crosses a close causes a second one, which finds nothing once the first is
-    /// proven. Only a page can make a further hold.
+    /// proven. Neither does the close for an approval that its hold's end has overtaken. Only a
+    /// page can make a further hold.
     public func isNeedlessClose(_ close: Effect) -> Bool {
         guard case .reversal(.authorization(let number)) = close.kind,
             attempts[number].arrangement?.usesPage == false, !attempts[number].isRegional
         else { return false }
+        // An issuer's decline has a code.
+        if attempts[number].state == .declined(Decline(reason: .generic)) { return true }
         return effects.contains { first in
             guard first.kind == close.kind, case .acknowledged(let proven) = first.state else {
                 return false

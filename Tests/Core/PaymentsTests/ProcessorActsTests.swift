@@ -261,6 +261,16 @@ import Testing
         #expect(held.payment.nextEffect?.kind == .reversal(.authorization(attempt: 0)))
     }
 
+    @Test("the end of a hold that overtakes its approval proves the close that finds nothing")
+    func endedBeforeApproval() throws {
+        var held = HeldPayment(asking: Arrangement())
+        held.hear(.ended(attemptID: "psp", isExpiry: true))
+        held.hear(.approved(ProcessorFacts(id: "psp")!, amount: 1000, currency: "usd", .init()))
+        let close = try #require(held.payment.nextEffect)
+        held.hear(.refused(code: "expired"), about: close.trace)
+        #expect(!held.payment.hasUnfinishedWork && !held.payment.isCloseUnproven(of: 0))
+    }
+
     @Test("a notice without the hold's deadline keeps that of the answer") func keptDeadline() {
         let end = Fixture.start.advanced(byMilliseconds: 86_400_000)
         var held = HeldPayment(asking: Arrangement())
