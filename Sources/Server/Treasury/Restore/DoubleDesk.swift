@@ -225,10 +225,11 @@ struct DoubleDesk {
         if own == nil, twin.isAdopted { own = await renewalOfNamesake(twin) }
         if other?.payment != lost.id { other = await renewalOfNamesake(lost) }
         guard let own else {
-            // A second restore may have lost the twin's invoice too. At a processor, a repetition
-            // of the other renewal would have named that one's payment.
+            // A second restore may have lost the twin's invoice too. A processor's charge names its
+            // renewal, which the first copy then does not charge again. If the twin is a repetition
+            // all the same, its merchant finds no order for its break `unclaimed`.
             return other != nil && twin.isAdopted && twin.terms.details.invoice == nil
-                && [twin, lost].allSatisfy { $0.attempts.last?.arrangement != nil }
+                && lost.attempts.last?.arrangement != nil
         }
         if let other { return other.id != own.id }
         guard let end = shard.window.newest(isLive: twin.isLive)?.end else { return false }
