@@ -42,7 +42,7 @@ extension RestoreTask {
     static let matching = RestoreTask(
         kind: .matching, id: "sales",
         what: "Sunny looks for the invoices and Checkout sessions of adopted sales",
-        remedy: "wait about ten minutes; each sale without one then becomes a question")
+        remedy: "wait 10 to 30 minutes; each sale without one becomes a question")
 
     static let unlisted = RestoreTask(
         kind: .unlisted, id: "breaks", what: "a shard has more open breaks than it lists",

@@ -73,9 +73,11 @@ package actor RenewalWaitService: AnsweringService {
         }.sorted { $0.id.stem < $1.id.stem }
         if ask.lifts, await !lift(waiting) { return nil }
         var answer = RenewalWaitAsk.Answer(waits: waiting.compactMap(wait), next: page.next)
+        let invoicing = shard.services.first(InvoicingService.self)
+        let isDelayed = await invoicing?.collector.restore.delaysRenewals == true
         answer.isMatchingSales =
-            await shard.services.first(SubscriberService.self)?.isMatchingSales == true
-        if ask.after == nil, let held = await shard.services.first(InvoicingService.self)?.held {
+            await shard.services.first(SubscriberService.self)?.isMatchingSales == true || isDelayed
+        if ask.after == nil, let held = await invoicing?.held {
             let own = held.filter { shard.holds($0.stem.slot) }.sorted { $0.stem < $1.stem }
             answer.heldInvoices = Array(own.prefix(Self.heldCountMax))
         }

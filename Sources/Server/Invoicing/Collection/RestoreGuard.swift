@@ -25,6 +25,8 @@ actor RestoreGuard: LoopActor {
     private let shard: ShardGateway
     /// The adopted charges that have stopped an invoice, and the time at which they first did.
     private var unclaimed: [PaymentID: Timestamp] = [:]
+    /// The last time at which an invoice has waited for such a charge to be claimed, by `isLive`.
+    private var lastWaits: [Bool: Timestamp] = [:]
     /// By `isLive`.
     private var lineChecks: [Bool: (amounts: Set<Money?>, at: MonotonicInstant)] = [:]
     /// The results of `LostSales.charges`.
@@ -38,6 +40,14 @@ actor RestoreGuard: LoopActor {
     private static let lineCheckLifetime = Duration.seconds(5)
 
     init(_ shard: ShardGateway) { (self.shard, loop) = (shard, shard.loop) }
+
+    /// Whether later periods may still wait behind such an invoice, and have yet to take their
+    /// charges.
+    var delaysRenewals: Bool {
+        lastWaits.contains { isLive, time in
+            shard.clock.now(isLive: isLive) < time.advanced(byMilliseconds: Self.claimMilliseconds)
+        }
+    }
 
     func verdict(on invoice: Invoice, _ payment: Payment, paying method: PaymentMethod?) async
         -> Verdict
@@ -61,7 +71,9 @@ actor RestoreGuard: LoopActor {
             guard let id = charge.id else { return .hold }
             let since = unclaimed[id] ?? now
             unclaimed[id] = since
-            return now < since.advanced(byMilliseconds: Self.claimMilliseconds) ? .wait : .hold
+            guard now < since.advanced(byMilliseconds: Self.claimMilliseconds) else { return .hold }
+            lastWaits[doubt.isLive] = now
+            return .wait
         case .hold, .fail: return .hold
         case .same(let charge), .claim(let charge):
             guard let id = charge.id, let found = await shard.replica.payment(id),

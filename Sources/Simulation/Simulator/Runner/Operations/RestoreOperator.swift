@@ -170,7 +170,8 @@ final class RestoreOperator {
         return answers == [.resent(.mayBeCharged)] ? "resend_refused" : "order_sent_again"
     }
 
-    /// Two lost charges may be two renewals. Their invoices get one round after the windows.
+    /// Two lost charges may be two renewals. Their invoices get one round after the windows, and
+    /// after the task `matching`.
     private func awaitsInvoices(_ found: ClearingBreak) throws -> Bool {
         guard run.operations.restoreCount > 1, !postponed.contains(found.id) else { return false }
         let payments = try GatewaySnapshot.read(gateway).payments
@@ -179,7 +180,11 @@ final class RestoreOperator {
                 $0.merchant == twin.merchant && $0.terms.details.invoice != nil
             })
         else { return false }
-        if try doubts().isEmpty { postponed.insert(found.id) }
+        if try doubts().isEmpty,
+            try !desk.ask({ await RenewalWaits($0).standing()?.isMatchingSales })
+        {
+            postponed.insert(found.id)
+        }
         return true
     }
 
