@@ -8,6 +8,7 @@ import ast
 import importlib
 import inspect
 import sys
+import threading
 from collections.abc import Iterator
 from decimal import Decimal
 from functools import cache
@@ -37,6 +38,8 @@ OWN_OBJECTS = {
 OWN_EVENTS = {"restore_notice.created", "webhook_endpoint.disabled"}
 # The stable SDK lacks the preview of redaction jobs, and exports and devices are Sunny's own.
 PREVIEW = ("privacy.", "device")
+# Python 3.11 may raise a SystemError when two threads build syntax trees at once.
+PARSING = threading.Lock()
 
 
 def class_of(kind: str) -> type:
@@ -48,9 +51,11 @@ def class_of(kind: str) -> type:
 @cache
 def imports(module: str) -> dict[str, tuple[str, str]]:
     """A module's imported names, with those that only type checkers see."""
+    with PARSING:
+        tree = ast.parse(inspect.getsource(sys.modules[module]))
     return {
         alias.asname or alias.name: (node.module, alias.name)
-        for node in ast.walk(ast.parse(inspect.getsource(sys.modules[module])))
+        for node in ast.walk(tree)
         if isinstance(node, ast.ImportFrom) and node.module
         for alias in node.names
     }
