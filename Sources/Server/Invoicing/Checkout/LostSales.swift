@@ -226,7 +226,10 @@ extension CheckoutSession {
 }
 
 extension Payment {
-    fileprivate var isLostSale: Bool { isAdopted && hasPayersMoney && terms.details.session == nil }
+    /// A disputed one counts, as the merchant may win, and nothing searches for it again then.
+    fileprivate var isLostSale: Bool {
+        isAdopted && mayKeepPayersMoney && terms.details.session == nil
+    }
     fileprivate var isUnclaimed: Bool { isLostSale && terms.details.invoice == nil }
 }
 

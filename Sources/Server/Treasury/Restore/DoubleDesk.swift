@@ -227,7 +227,7 @@ struct DoubleDesk {
         guard let own else {
             // A second restore may have lost the twin's invoice too. A processor's charge names its
             // renewal, which the first copy then does not charge again. If the twin is a repetition
-            // all the same, its merchant learns of it by the break `unclaimed`, or by a dispute.
+            // all the same, its merchant learns of it by the break `unclaimed`.
             return other != nil && twin.isAdopted && twin.terms.details.invoice == nil
                 && lost.attempts.last?.arrangement != nil
         }
