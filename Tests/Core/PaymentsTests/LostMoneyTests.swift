@@ -579,6 +579,24 @@ private struct Copy {
         #expect(!waiting.payment.hasUnawaitedMoney(since: before.waiting, opening: Copy.opening))
     }
 
+    @Test("a lost capture that comes together with its dispute may be half of a double too")
+    func unawaitedAndDisputed() throws {
+        var copy = Copy(.manual)
+        try copy.order(.cancel(reason: nil))
+        let old = copy.payment
+        try copy.take(copy.line(.capture, 1000, 20))
+        let opened = DisputeCase(
+            caseNumber: "case", amount: old.terms.amount, reason: .general, isInquiry: false,
+            evidenceDue: Copy.opening)
+        try copy.order(.openDispute(opened))
+        let disputed = copy.payment
+        #expect(!disputed.hasPayersMoney && disputed.isFirstPaid(since: old))
+        #expect(disputed.hasUnawaitedMoney(since: old, opening: Copy.opening))
+        try copy.order(.closeDispute(number: 0, .won))
+        #expect(!copy.payment.isFirstPaid(since: disputed))
+        #expect(!copy.payment.hasUnawaitedMoney(since: disputed, opening: Copy.opening))
+    }
+
     @Test(
         "a capture beyond its hold proves a lost increment",
         arguments: [

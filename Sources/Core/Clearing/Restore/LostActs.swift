@@ -366,7 +366,7 @@ extension Payment {
     /// Whether its money is of an attempt from before the opening that an earlier state lacked, or
     /// showed as ended. The shop may have charged the payer in another payment meanwhile.
     public func hasUnawaitedMoney(since old: Payment, opening: Timestamp) -> Bool {
-        guard hasPayersMoney, !old.hasPayersMoney, let attempt = attempts.last,
+        guard mayKeepPayersMoney, !old.mayKeepPayersMoney, let attempt = attempts.last,
             attempt.created < opening
         else { return false }
         return old.attempts.count < attempts.count || old.statusName == .canceled

@@ -135,8 +135,9 @@ extension Doubt {
 }
 
 extension Payment {
+    /// One batch may bring a capture together with its dispute.
     public func isFirstPaid(since old: Payment) -> Bool {
-        hasPayersMoney && !old.hasPayersMoney && old.amountReceived == 0
+        mayKeepPayersMoney && !old.hasPayersMoney && old.amountReceived == 0
     }
 }
 

@@ -32,10 +32,10 @@ extension WatchedCharge {
         {
             return hold.capture(of: new).map { [$0.fact] } ?? []
         }
-        guard !old.hasPayersMoney, old.amountReceived == 0, new.hasPayersMoney || old.isAtRisk,
+        guard !old.hasPayersMoney, old.amountReceived == 0, new.mayKeepPayersMoney || old.isAtRisk,
             let doubt = shard.window.newest(isLive: new.isLive)
         else { return [] }
-        guard new.hasPayersMoney, let attempt = new.attempts.last else {
+        guard new.mayKeepPayersMoney, let attempt = new.attempts.last else {
             guard new.statusName == .canceled else { return [] }
             let hasStandIn = await shard.hasStandIn(for: new)
             return doubt.watch(from: old, to: new, hasStandIn: hasStandIn).map { [$0.fact] } ?? []
