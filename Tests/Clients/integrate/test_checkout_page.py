@@ -208,7 +208,8 @@ def test_a_customer_pays_through_the_bank_and_history_has_no_card(browser, v1, h
         page.goto(session.url)
         submit(page, DECLINED)
         expect(page.locator("#alert")).to_contain_text("declined")
-        assert "0002" not in page.content().replace(session.url, "")
+        content = page.content().replace(session.url, "")
+        assert "0002" not in content.replace(urlsplit(session.url).netloc, "")
         expect(page.locator("#name")).to_have_value(checkout.NAME)
 
         submit(page, ASKS_CARDHOLDER)

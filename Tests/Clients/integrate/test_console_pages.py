@@ -349,7 +349,8 @@ def test_a_search_understands_what_people_type(stocked, open_tab):
     expect(tab.page).to_have_url(re.compile(objects.payment))
     tab.search("4242 4242 4242 4242")
     expect(tab.main).to_contain_text("last four digits of a card, not by its number")
-    assert "4242" not in tab.page.url
+    # The port may hold any digits.
+    assert "4242" not in tab.page.url.split("/", 3)[3]
 
 
 def test_every_id_of_a_payment_leads_to_it(shop: Merchant, open_tab: OpenTab) -> None:

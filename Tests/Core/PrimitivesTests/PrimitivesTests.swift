@@ -156,7 +156,8 @@ struct SeededRandomTests {
 
 @Suite("Secrets")
 struct SecretTests {
-    private struct Holder {
+    // Not private, as its name would then include a memory address, which may hold any digits.
+    struct Holder {
         let card = Secret([UInt8]("4242424242424242".utf8))
     }
 

@@ -162,7 +162,9 @@ import Testing
             #expect(bytes[start...].prefix(digits.count) == digits[...], "\(name)")
             let rest = Array(bytes[(start + digits.count)...])
             #expect(!rest.indices.contains { rest[$0...].starts(with: digits) }, "\(name)")
-            #expect(!String(reflecting: ask).contains(code!))
+            // A private type's name includes a memory address, which may hold any digits.
+            let text = String(reflecting: ask).replacing(/context at \$[0-9a-f]+/, with: "")
+            #expect(!text.contains(code!), "\(name)")
         }
     }
 
