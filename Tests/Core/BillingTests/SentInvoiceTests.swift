@@ -41,6 +41,33 @@ struct SentInvoiceTests {
         #expect(world[id].status == .active)
     }
 
+    @Test func afterAnOutageNoRenewalOvertakesTheFirstInvoice() throws {
+        let id = try subscribe(days: 14)
+        world.now = date("2026-06-10")
+        try world.step(RecordID(.subscription, id.stem))
+        #expect(world.invoices.count == 1)
+        try world.advance(seconds: 1)
+        #expect(world.invoices.map(\.status) == [.open, .open, .open])
+    }
+
+    @Test func aCancellationAfterAnOutageSendsAllMissedPeriodsInOrder() throws {
+        let id = try subscribe(days: 14)
+        world.now = date("2026-06-10")
+        try world.cancel(id)
+        for invoice in world.invoices.dropFirst().reversed() {
+            try world.step(RecordID(.invoice, invoice.id.stem))
+        }
+        #expect(world.invoices.map(\.status) == [.draft, .draft, .draft])
+        try world.advance(seconds: 1)
+        #expect(world.invoices.map { $0.sending?.count } == [1, 1, 1])
+    }
+
+    @Test func aCancellationInItsFirstHourSendsNothing() throws {
+        try world.cancel(subscribe(days: 14))
+        try world.advance(days: 1)
+        #expect(world.invoices.map(\.status) == [.draft])
+    }
+
     @Test(arguments: [World.Issuer.declines, .isUnreachable, .challenges])
     func nothingChargesItAgain(issuer: World.Issuer) throws {
         world.settings.retryDays = []

@@ -55,16 +55,24 @@ struct Timers {
     /// Whether a draft that outlasts its subscription waits for the first attempt of the period
     /// before. A cancellation makes all missed renewals at once, and they keep their order.
     func isHeldBack(_ draft: Invoice) throws(BillingStop) -> Bool {
-        guard case .finalizes = draft.collection, let ended = try endedSubscription(of: draft),
-            draft.lines.contains(where: { $0.item == nil })
+        guard case .finalizes = draft.collection, draft.reason == .cycle, draft.periodEnd != nil,
+            let ended = try endedSubscription(of: draft)
         else { return false }
-        let earlier = work.ids.renewal(of: ended, at: draft.period.start)
-        return try work.invoice(earlier)?.precedesNextPeriod == true && earlier != draft.id
+        if let earlier = try work.invoice(work.ids.renewal(of: ended, at: draft.period.start)) {
+            return earlier.precedesNextPeriod && earlier.id != draft.id
+        }
+        guard draft.isSent else { return false }
+        // A request has begun the period before, so its invoice has no derived id.
+        let listed: [Invoice] = try work.all(work.billing.invoices.map(\.stem))
+        return listed.contains {
+            $0.subscription == ended && $0.reason != .cycle && $0.precedesNextPeriod
+                && $0.periodEnd == draft.period.end
+        }
     }
 
     /// Nil under a test clock, which takes all steps in order by itself.
     private func endedSubscription(of renewal: Invoice) throws(BillingStop) -> SubscriptionID? {
-        guard renewal.reason == .cycle, renewal.testClock == nil,
+        guard renewal.reason != .manual, renewal.testClock == nil,
             try work.subscription(renewal.subscription)?.status.ended != nil
         else { return nil }
         return renewal.subscription
@@ -74,8 +82,7 @@ struct Timers {
     private func release(after renewal: Invoice) throws(BillingStop) {
         guard !renewal.precedesNextPeriod, let ended = try endedSubscription(of: renewal),
             let before = work.stored[renewal.id.row].flatMap(Invoice.init),
-            before.precedesNextPeriod,
-            let end = before.lines.first(where: { $0.item == nil })?.billed.period.end,
+            before.precedesNextPeriod, let end = before.periodEnd,
             var next = try work.invoice(work.ids.renewal(of: ended, at: end)),
             case .finalizes(let time) = next.collection
         else { return }
@@ -207,9 +214,14 @@ extension Invoice {
         }
     }
 
-    /// Whether it is a renewal whose first attempt is still to come, or has had no answer.
+    /// The end of the period that it bills.
+    fileprivate var periodEnd: Timestamp? { lines.first { $0.item == nil }?.billed.period.end }
+
+    /// Whether it is a renewal whose first attempt is still to come, or has had no answer; or the
+    /// draft of a subscription's start or change that is still to be sent.
     var precedesNextPeriod: Bool {
-        reason == .cycle && attemptCount == 0 && failureCount == 0
+        if isSent, reason != .manual, case .finalizes = collection { return true }
+        return reason == .cycle && attemptCount == 0 && failureCount == 0
             && (awaitsAnswer || Timers.nextStep(of: self) != nil)
     }
 }

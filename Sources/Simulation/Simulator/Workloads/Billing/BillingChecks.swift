@@ -146,7 +146,7 @@ struct BillingChecks {
                 return "P2 \(invoice.id) bills several periods at the price of one"
             }
             if let last, !follows(invoice, last) {
-                return "P2 \(invoice.id) has overtaken \(last.id)"
+                return "P2 \(course(of: invoice)) has overtaken \(course(of: last))"
             }
             if let ended = subscription.status.ended, period.start > ended {
                 return "P2 \(invoice.id) bills a period after the end of \(subscription.id)"
@@ -161,6 +161,16 @@ struct BillingChecks {
         }
         return end.advanced(byMilliseconds: Self.recentMilliseconds) > now
             ? nil : "P3 \(subscription.id) is billed only until \(end)"
+    }
+
+    private func course(of invoice: Invoice) -> String {
+        let own = payments.values.filter { $0.terms.details.invoice == invoice.id }
+            .sorted { $0.created < $1.created }.map { payment in
+                let attempts = payment.attempts.map { "\($0.created) \($0.state)" }
+                return "\(payment.id) of \(payment.created), \(payment.statusName), \(attempts)"
+            }
+        let number = invoice.finalization?.number?.sequence ?? 0
+        return "\(invoice.id) (number \(number), \(invoice.status), \(own))"
     }
 
     private func follows(_ invoice: Invoice, _ last: Invoice) -> Bool {
