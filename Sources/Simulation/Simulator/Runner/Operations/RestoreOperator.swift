@@ -255,11 +255,16 @@ final class RestoreOperator {
             return try !others.bankLines().contains { $0.reference == found.subject }
         }
         let books = try GatewaySnapshot.read(gateway)
-        let amount = books.payments.first { $0.id == id }?.terms.amount.minorUnits
+        let own = books.payments.first { $0.id == id }
+        // Another merchant's workload may use the same amounts.
+        let foreign = books.payments.filter { $0.merchant != own?.merchant }.flatMap(\.attempts)
         let all =
             others.processors.flatMap(JournaledPayment.all(at:))
             + JournaledPayment.all(atHost: books.transactions)
-        return !all.contains { $0.captured > 0 && $0.lines[0].amount == amount }
+        return !all.contains { charge in
+            charge.captured > 0 && charge.lines[0].amount == own?.terms.amount.minorUnits
+                && !foreign.contains { $0.trace.reference == charge.attempt }
+        }
     }
 
     private func end(_ id: String, _ action: BreakAction, as name: String) throws -> String? {
