@@ -52,8 +52,10 @@ struct RestoreChecks {
         let closed = payments.filter {
             $0.theirs.contains { $0.count(.cancel) + $0.count(.expiry) + $0.count(.decline) > 0 }
         }
+        // So may one whose prompt reaches the processor only after the close has found nothing.
+        let overtaken = payments.filter { $0.causes.contains(.unprovenClose) }
         let late =
-            closed.flatMap(\.payment.surpluses).map(\.credit.id)
+            (closed + overtaken).flatMap(\.payment.surpluses).map(\.credit.id)
             + closed.filter(\.isReturnedCredit).flatMap(\.theirs).map(\.id)
         let charges = money.journaled.filter {
             $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
