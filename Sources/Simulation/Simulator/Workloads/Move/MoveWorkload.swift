@@ -70,8 +70,9 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         stripe.key = processor.account(of: office.scope.merchant)?.apiKey
         stripe.note = { [world] in world.note($0) }
         stripe.elapsed = { [world] in world.elapsed }
-        // Behind a jump back, stamps stay up to five seconds ahead of every clock.
-        let lead: Int64 = run.scenario.has(.clockJump) ? 5000 : 0
+        // Behind a jump back, stamps stay up to five seconds ahead of every clock. A drift ends
+        // with one.
+        let lead: Int64 = run.scenario.has(.clockJump) || run.scenario.has(.clockDrift) ? 5000 : 0
         stripe.latestTime = { [world, gateway = run.gateway] in
             gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()?
                 .advanced(byMilliseconds: lead)
