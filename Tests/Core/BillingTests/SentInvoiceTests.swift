@@ -41,13 +41,38 @@ struct SentInvoiceTests {
         #expect(world[id].status == .active)
     }
 
-    @Test func afterAnOutageNoRenewalOvertakesTheFirstInvoice() throws {
-        let id = try subscribe(days: 14)
+    @Test(arguments: [nil, "2026-04-20"])
+    func afterAnOutageNoRenewalOvertakesTheFirstInvoice(anchor: String?) throws {
+        let id = try world.subscribe(world.price(1000)) {
+            $0.invoicing = terms(days: 14)
+            if let anchor { $0.anchor = .at(date(anchor)) }
+        }
         world.now = date("2026-06-10")
         try world.step(RecordID(.subscription, id.stem))
-        #expect(world.invoices.count == 1)
+        try world.step(RecordID(.invoice, world.last.id.stem))
+        #expect(world.invoices.map(\.status) == [.draft, .draft])
         try world.advance(seconds: 1)
-        #expect(world.invoices.map(\.status) == [.open, .open, .open])
+        #expect(world.invoices.map { $0.finalization?.number?.sequence } == [1, 2, 3])
+    }
+
+    @Test func theFirstDraftDoesNotDelayTheEndOfAShortTrial() throws {
+        let end = world.now.adding(seconds: 600)
+        let id = try world.subscribe(world.price(1000)) {
+            ($0.invoicing, $0.trialEnd) = (terms(days: 14), .at(end))
+        }
+        try world.advance(seconds: 600)
+        #expect(world[id].status == .active)
+        try world.advance(seconds: 3600)
+        #expect(world.invoices.map { $0.finalization?.number?.sequence } == [1, 2])
+    }
+
+    @Test func aPlannedEndInItsFirstHourSendsTheFirstInvoice() throws {
+        let end = world.now.adding(seconds: 1800)
+        _ = try world.subscribe(world.price(1_000_000)) {
+            ($0.invoicing, $0.cancelAt) = (terms(days: 14), .set(.at(end)))
+        }
+        try world.advance(days: 1)
+        #expect(world.invoices.map { $0.sending?.count } == [1])
     }
 
     @Test func aCancellationAfterAnOutageSendsAllMissedPeriodsInOrder() throws {

@@ -52,27 +52,44 @@ struct Timers {
         }
     }
 
+    /// Whether a renewal's draft waits for an earlier invoice, so that their numbers are in order.
+    func isHeldBack(_ draft: Invoice) throws(BillingStop) -> Bool {
+        guard case .finalizes(let time) = draft.collection, draft.reason == .cycle else {
+            return false
+        }
+        if try waitsForPeriodBefore(draft) { return true }
+        // After an outage, the draft of a start or a change is due together with later renewals.
+        return try siblings(ofSent: draft).contains { other in
+            guard other.awaitsSending, case .finalizes(let earlier) = other.collection else {
+                return false
+            }
+            return earlier <= time
+        }
+    }
+
     /// Whether a draft that outlasts its subscription waits for the first attempt of the period
     /// before. A cancellation makes all missed renewals at once, and they keep their order.
-    func isHeldBack(_ draft: Invoice) throws(BillingStop) -> Bool {
-        guard case .finalizes = draft.collection, draft.reason == .cycle, draft.periodEnd != nil,
-            let ended = try endedSubscription(of: draft)
+    private func waitsForPeriodBefore(_ draft: Invoice) throws(BillingStop) -> Bool {
+        guard let ended = try endedSubscription(of: draft),
+            draft.lines.contains(where: { $0.item == nil })
         else { return false }
-        if let earlier = try work.invoice(work.ids.renewal(of: ended, at: draft.period.start)) {
-            return earlier.precedesNextPeriod && earlier.id != draft.id
-        }
-        guard draft.isSent else { return false }
-        // A request has begun the period before, so its invoice has no derived id.
-        let listed: [Invoice] = try work.all(work.billing.invoices.map(\.stem))
-        return listed.contains {
-            $0.subscription == ended && $0.reason != .cycle && $0.precedesNextPeriod
-                && $0.periodEnd == draft.period.end
-        }
+        let earlier = work.ids.renewal(of: ended, at: draft.period.start)
+        return try work.invoice(earlier)?.precedesNextPeriod == true && earlier != draft.id
+    }
+
+    /// The listed invoices of its subscription. A test clock takes their steps in order by itself.
+    private func siblings(ofSent invoice: Invoice) throws(BillingStop) -> [Invoice] {
+        guard invoice.isSent, invoice.testClock == nil,
+            let subscription = try work.subscription(invoice.subscription)
+        else { return [] }
+        let outlasting = subscription.status.ended == nil ? [] : work.billing.invoices.map(\.stem)
+        let listed: [Invoice] = try work.all(subscription.invoices.map(\.stem) + outlasting)
+        return listed.filter { $0.subscription == subscription.id }
     }
 
     /// Nil under a test clock, which takes all steps in order by itself.
     private func endedSubscription(of renewal: Invoice) throws(BillingStop) -> SubscriptionID? {
-        guard renewal.reason != .manual, renewal.testClock == nil,
+        guard renewal.reason == .cycle, renewal.testClock == nil,
             try work.subscription(renewal.subscription)?.status.ended != nil
         else { return nil }
         return renewal.subscription
@@ -82,12 +99,27 @@ struct Timers {
     private func release(after renewal: Invoice) throws(BillingStop) {
         guard !renewal.precedesNextPeriod, let ended = try endedSubscription(of: renewal),
             let before = work.stored[renewal.id.row].flatMap(Invoice.init),
-            before.precedesNextPeriod, let end = before.periodEnd,
+            before.precedesNextPeriod,
+            let end = before.lines.first(where: { $0.item == nil })?.billed.period.end,
             var next = try work.invoice(work.ids.renewal(of: ended, at: end)),
             case .finalizes(let time) = next.collection
         else { return }
         next.due = time
         work.put(next)
+    }
+
+    /// Ends the wait of the renewals behind the draft of a start or a change.
+    private func releaseRenewals(behind invoice: Invoice) throws(BillingStop) {
+        guard !invoice.awaitsSending, invoice.reason != .cycle,
+            let before = work.stored[invoice.id.row].flatMap(Invoice.init), before.awaitsSending
+        else { return }
+        for var next in try siblings(ofSent: before) where next.reason == .cycle {
+            guard case .finalizes(let time) = next.collection, try !isHeldBack(next) else {
+                continue
+            }
+            next.due = time
+            work.put(next)
+        }
     }
 
     func warn(_ subscription: inout Subscription) {
@@ -106,6 +138,7 @@ struct Timers {
         if try isHeldBack(invoice) { invoice.due = work.now.adding(hours: 1) }
         work.put(invoice)
         try release(after: invoice)
+        try releaseRenewals(behind: invoice)
         if var subscription = try work.subscription(invoice.subscription),
             subscription.status.ended == nil || subscription.invoices.contains(invoice.id)
         {
@@ -214,14 +247,15 @@ extension Invoice {
         }
     }
 
-    /// The end of the period that it bills.
-    fileprivate var periodEnd: Timestamp? { lines.first { $0.item == nil }?.billed.period.end }
+    /// Whether it is the draft of a subscription's start or change that is still to be sent.
+    var awaitsSending: Bool {
+        guard case .finalizes = collection else { return false }
+        return isSent && reason != .manual && reason != .cycle
+    }
 
-    /// Whether it is a renewal whose first attempt is still to come, or has had no answer; or the
-    /// draft of a subscription's start or change that is still to be sent.
+    /// Whether it is a renewal whose first attempt is still to come, or has had no answer.
     var precedesNextPeriod: Bool {
-        if isSent, reason != .manual, case .finalizes = collection { return true }
-        return reason == .cycle && attemptCount == 0 && failureCount == 0
+        reason == .cycle && attemptCount == 0 && failureCount == 0
             && (awaitsAnswer || Timers.nextStep(of: self) != nil)
     }
 }

@@ -17,7 +17,7 @@ struct SubscriptionEnding {
         guard found.status.ended == nil else { return nil }
         // These would have been charged before the cancellation, had billing not been behind.
         func isOverdue(_ invoice: Invoice) -> Bool {
-            guard invoice.precedesNextPeriod else { return false }
+            guard invoice.precedesNextPeriod || invoice.awaitsSending else { return false }
             if case .finalizes(let time) = invoice.collection { return time <= work.now }
             // Its first attempt waits for a link, or for the records after a restore.
             if case .scheduled(let time) = invoice.collection, !invoice.isAttempted,
@@ -92,7 +92,7 @@ struct SubscriptionEnding {
 
     /// Pending items are billed, and so is a last period whose first attempt is still to come.
     func endAsPlanned(_ subscription: Subscription, at time: Timestamp) throws(BillingStop) {
-        try end(subscription, at: time, sparing: \.precedesNextPeriod)
+        try end(subscription, at: time, sparing: { $0.precedesNextPeriod || $0.awaitsSending })
         let id = work.ids.renewal(of: subscription.id, at: time)
         guard !work.billing.pendingItems.isEmpty, try work.invoice(id) == nil else { return }
         _ = try billRest(of: subscription.id, [], on: id, at: time)
