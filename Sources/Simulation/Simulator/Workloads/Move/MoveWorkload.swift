@@ -71,8 +71,15 @@ final class MoveWorkload: Workload, @unchecked Sendable {
         stripe.note = { [world] in world.note($0) }
         stripe.elapsed = { [world] in world.elapsed }
         // Behind a jump back, stamps stay up to five seconds ahead of every clock. A drift ends
-        // with one.
-        let lead: Int64 = run.scenario.has(.clockJump) || run.scenario.has(.clockDrift) ? 5000 : 0
+        // with a jump back by what it has gained.
+        let gain = run.scenario.steps.reduce(Duration.zero) { sum, step in
+            guard step.fault == .clockDrift, case .percent(let percent)? = step.amount else {
+                return sum
+            }
+            return sum + step.duration * max(percent, 0) / 100
+        }
+        let lead: Int64 =
+            run.scenario.has(.clockJump) ? 5000 : Int64(min(gain / .milliseconds(1), 5000))
         stripe.latestTime = { [world, gateway = run.gateway] in
             gateway.nodes.map { $0.process.clock.wallTime(at: world.elapsedNanoseconds) }.max()?
                 .advanced(byMilliseconds: lead)
