@@ -52,22 +52,22 @@ struct SentInvoiceTests {
         try world.step(RecordID(.invoice, world.last.id.stem))
         #expect(world.invoices.map(\.status) == [.draft, .draft])
         try world.advance(seconds: 1)
-        #expect(world.invoices.map { $0.finalization?.number?.sequence } == [1, 2, 3])
+        #expect(world.invoices.map { $0.sending?.count } == [1, 1, 1])
     }
 
     @Test func theFirstDraftDoesNotDelayTheEndOfAShortTrial() throws {
-        let end = world.now.adding(seconds: 600)
+        let end = world.now.advanced(byMilliseconds: 600_000)
         let id = try world.subscribe(world.price(1000)) {
             ($0.invoicing, $0.trialEnd) = (terms(days: 14), .at(end))
         }
         try world.advance(seconds: 600)
         #expect(world[id].status == .active)
         try world.advance(seconds: 3600)
-        #expect(world.invoices.map { $0.finalization?.number?.sequence } == [1, 2])
+        #expect(world.invoices.map { $0.sending?.count } == [1, 1])
     }
 
     @Test func aPlannedEndInItsFirstHourSendsTheFirstInvoice() throws {
-        let end = world.now.adding(seconds: 1800)
+        let end = world.now.advanced(byMilliseconds: 1_800_000)
         _ = try world.subscribe(world.price(1_000_000)) {
             ($0.invoicing, $0.cancelAt) = (terms(days: 14), .set(.at(end)))
         }
