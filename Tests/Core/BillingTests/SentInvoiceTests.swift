@@ -63,7 +63,9 @@ struct SentInvoiceTests {
         try world.advance(seconds: 600)
         #expect(world[id].status == .active)
         try world.advance(seconds: 3600)
-        #expect(world.invoices.map { $0.sending?.count } == [1, 1])
+        #expect(world.invoices.map(\.status.name) == ["paid", "open"])
+        // The trial's invoice bills nothing, so it is not sent.
+        #expect(world.invoices.map { $0.sending?.count } == [0, 1])
     }
 
     @Test func aPlannedEndInItsFirstHourSendsTheFirstInvoice() throws {
