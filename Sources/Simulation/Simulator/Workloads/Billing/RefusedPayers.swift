@@ -54,6 +54,8 @@ final class RefusedPayers {
         (.lift, "diners"), (.consent, "mastercard_debit"), (.newDefault, "unionpay"),
         (.keptCard, "mastercard_prepaid"), (.unkeptCard, "jcb"), (.returnedDebit, nil),
     ]
+    /// The second retry comes after the run, so only a new default brings it forward.
+    private static let retryDays = [3, 57]
     private static let cardForm =
         "card[number]=4242424242424242&card[cvc]=123&expiry=12/40&name=Ada&email=ada@shop.example"
 
@@ -82,11 +84,10 @@ final class RefusedPayers {
 
     /// Cards pay in the middle of each step, and the debit at once.
     func enroll(returnsAtOnce: Bool) throws {
-        // The second retry comes after the run, so only a new default brings it forward.
+        let days = Self.retryDays.enumerated().map { "retry_days[\($0)]=\($1)&" }.joined()
         _ = try office.ask(
             "/v1/billing_settings",
-            "retry_days[0]=3&retry_days[1]=57&after_last_retry=leave_past_due"
-                + "&after_returned_debit=mark_past_due")
+            days + "after_last_retry=leave_past_due&after_returned_debit=mark_past_due")
         for (way, card) in Self.cards {
             let amount = Int64(73_001 + payers.count)
             let plan = try create("/v1/plans", Self.plan(amount, days: card == nil ? 365 : 10))
@@ -224,7 +225,8 @@ final class RefusedPayers {
             }
             if payer.way.replacesCard || payer.way == .returnedDebit {
                 // A fault may have ended the attempt, so the gateway's books count here.
-                let isTried = hasNewCard(own.first { $0.payment.id == payer.debt }?.payment)
+                let debt = debt(of: payer, among: bills)
+                let isTried = hasNewCard(own.first { $0.payment.id == debt }?.payment)
                 expect(isTried, payer, "has a debt that its new default was not tried for")
             } else {
                 let (count, wanted) = (
@@ -239,6 +241,15 @@ final class RefusedPayers {
             expect(status(of: payer, books) == .active, payer, "has paid, and is not active")
             office.count("recovered_after_\(payer.way.rawValue)")
         }
+    }
+
+    /// A jump of days may use up a debt's retries while the new default is on its way. Then the
+    /// next invoice is the oldest that is still collected.
+    private func debt(of payer: Payer, among bills: [Invoice]) -> PaymentID? {
+        guard !office.isUndisturbed else { return payer.debt }
+        return bills.drop { $0.payment != payer.debt }
+            .first { $0.status != .open || $0.attemptCount <= Self.retryDays.count }?.payment
+            ?? payer.debt
     }
 
     private func story(_ bills: [Invoice], _ money: Books) -> String {
