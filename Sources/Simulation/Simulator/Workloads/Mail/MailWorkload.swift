@@ -16,6 +16,8 @@ final class MailWorkload: Workload {
     /// The restored copy in which the present round began.
     private var copy = 0
     private var roundCount = 0
+    /// Each erased address, with its sale and the time at which the shop saw the erasure's end.
+    private var erasures: [(address: String, sale: String, at: Duration)] = []
     private(set) var counts: [String: Int] = [:]
 
     init(_ plan: WorkloadPlan, _ run: SimulationRun) {
@@ -25,7 +27,7 @@ final class MailWorkload: Workload {
             run.gateway, origin: WorldBalancer.origin, secretKey: key, name: "mail")
         client.refusals += [404, 409]
         shop = MailShop(merchant: id, client: client, desk: run.desk)
-        relay.forbidden = ["stranger@example.com"]
+        relay.isForbidden = { [unowned self] in $0 == "stranger@example.com" || isErased($0) }
     }
 
     func play() throws {
@@ -95,9 +97,16 @@ final class MailWorkload: Workload {
             return copy != run.gateway.copyCount || ["succeeded", "failed"].contains(status)
         }
         guard status == "succeeded", copy == run.gateway.copyCount else { return }
-        relay.forbidden.insert(address)
+        erasures.append((address, sale, run.world.elapsed))
         expect(sale, "none", "erased", "obsolete")
         counts["mail_erasure", default: 0] += 1
+    }
+
+    /// A restore loses an erasure that the archive lacks, together with its job.
+    private func isErased(_ address: String) -> Bool {
+        erasures.contains {
+            $0.address == address && !run.operations.mayHaveLost(answeredAt: $0.at)
+        }
     }
 
     private func expect(_ source: String?, _ outcomes: String...) {
@@ -112,6 +121,10 @@ final class MailWorkload: Workload {
             let outcome = found.first?.outcome ?? "none"
             if outcome == "sent", relay.acceptedCounts[found[0].id] == nil {
                 return "mail: the relay lacks the sent mail of \(source)"
+            }
+            // The relay goes on deferring that mail.
+            if erasures.contains(where: { $0.sale == source && !isErased($0.address) }) {
+                return nil
             }
             let isFine =
                 copy == run.gateway.copyCount ? allowed.contains(outcome) : outcome != "queued"

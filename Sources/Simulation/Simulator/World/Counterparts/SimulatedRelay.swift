@@ -11,8 +11,8 @@ final class SimulatedRelay: @unchecked Sendable {
     var isDown = false
     /// Whether some connections break behind the acceptance of their mail.
     var losesAnswers = false
-    /// Addresses that must not be tried any more.
-    var forbidden: Set<String> = []
+    /// Whether an address must not be tried any more.
+    var isForbidden: (String) -> Bool = { _ in false }
     private(set) var attemptCount = 0
     /// By `Message-ID`.
     private(set) var acceptedCounts: [String: Int] = [:]
@@ -26,7 +26,7 @@ final class SimulatedRelay: @unchecked Sendable {
     fileprivate func take(_ message: MailMessage) -> MailAnswer {
         attemptCount += 1
         let (id, address) = (message.messageID, message.recipient)
-        if forbidden.contains(address) { gateway.fail("mail: \(id) was tried to \(address)") }
+        if isForbidden(address) { gateway.fail("mail: \(id) was tried to \(address)") }
         let earlier = first[id]
         if let earlier, earlier.message.date == message.date {
             if earlier.copy != gateway.copyCount { gateway.fail("mail: a restore repeats \(id)") }
