@@ -128,9 +128,9 @@ struct MoneyChecks {
                 owed[account, default: (0, 0)].pending -= entry.sum(of: .merchantPending)
             }
             // The shop itself may have refunded it, or the refund was adopted with its failure.
-            if one.isReturnedCredit,
-                payment.isAdopted && payment.refunds[0].isAdopted && payment.amountRefunded > 0
-                    || returns.contains(where: { $0.payment == payment.id })
+            if one.isReturnedCredit && payment.isAdopted && payment.refunds[0].isAdopted
+                && payment.amountRefunded > 0
+                || one.wasReturnedCredit && returns.contains(where: { $0.payment == payment.id })
             {
                 owed[account, default: (0, 0)].all += posted.first?.fee ?? 0
             }
@@ -147,7 +147,17 @@ struct MoneyChecks {
                 ? nil
                 : "P6 \(account) has \(sums.settled) settled and \(pending) pending, "
                     + "and is owed \(due.all - due.pending) and \(due.pending)"
+                    + story(ofFees: returns.filter { account == .init(.adjustment($0)) })
         }
+    }
+
+    private func story(ofFees returns: [Adjustment]) -> String {
+        returns.map { booking in
+            guard let one = books.compared.first(where: { $0.payment.id == booking.payment }) else {
+                return "; the fee of an unknown payment went back"
+            }
+            return "; the fee of \(one.payment.id) went back: \(one.story)"
+        }.joined()
     }
 
     /// No line of a payment shows that a host's fee was booked twice, or not at all.

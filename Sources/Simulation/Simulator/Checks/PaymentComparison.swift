@@ -103,11 +103,14 @@ struct PaymentComparison {
     }
 
     /// Whether a copy has adopted money that went back whole. Like a surplus, it has no fee.
-    var isReturnedCredit: Bool {
+    var isReturnedCredit: Bool { wasReturnedCredit && payment.refunds.count == 1 }
+
+    /// The same, also if that refund has failed and others have followed.
+    var wasReturnedCredit: Bool {
         guard isRestored, let attempt = payment.attempts.last, attempt.arrangement != nil,
             attempt.isRegional || attempt.method.instrument.lastFour == LastFour.blank
         else { return false }
-        return payment.refunds.map(\.amount) == [payment.amountReceived]
+        return payment.refunds.first?.amount == payment.amountReceived
             && payment.refunds[0].reason != .duplicate
     }
 
