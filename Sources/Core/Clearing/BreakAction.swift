@@ -101,7 +101,7 @@ extension ClearingBreak {
     }
 
     /// Whether the source may have moved money that the break does not state, as those from before
-    /// version 20 do not. An operator then names the amount.
+    /// version 20 do not, nor that of a host's win. An operator then names the amount.
     public var lacksAmount: Bool {
         guard money == nil, kind != .file, BookSource(source)?.merchant == nil else { return false }
         return id.hasPrefix(source + ":") || subject == Self.transferSubject

@@ -47,6 +47,8 @@ struct PaymentComparison {
         case untoldCase = "second_case_never_told"
         /// A copy has given a payment's last numbers away before it heard of the lost refunds.
         case numberlessRefund = "refund_beyond_the_bound"
+        /// A restore has lost a dispute's winning evidence, and the shop has accepted the loss.
+        case lateWin = "win_of_an_accepted_dispute"
     }
 
     let payment: Payment
@@ -175,7 +177,7 @@ struct PaymentComparison {
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed), (.returnedFirst, !returnedFirst.isEmpty),
             (.undecided, isUndecided), (.untoldCase, hasUntoldCase),
-            (.crossedRefund, hasCrossedRefund),
+            (.crossedRefund, hasCrossedRefund), (.lateWin, wonLate > 0),
             (
                 .numberlessRefund,
                 precedesOpening && payment.refunds.count == PartID.countMax
@@ -183,6 +185,15 @@ struct PaymentComparison {
             ),
         ]
         return all.filter(\.1).map(\.0)
+    }
+
+    /// The money of disputes that are lost here, and that a host has decided for the merchant.
+    private var wonLate: Int64 {
+        guard precedesOpening, payment.disputes.contains(where: { $0.status == .lost }),
+            theirs.contains(where: { $0.kind == nil && $0.count(.disputeWon) > 0 }),
+            breaks.contains(where: { $0.kind == .state && $0.commands.contains(.charge) })
+        else { return 0 }
+        return max(0, ours.disputed - journaled.disputed)
     }
 
     /// Some of Adyen's decisions name only the payment, and so fit each of its disputes.
@@ -241,7 +252,7 @@ struct PaymentComparison {
         let isUnlisted = precedesOpening && theirs.contains { $0.kind == .adyen }
         if losesNotices || isUnlisted, causes.contains(.elsewhere) { return true }
         let rivals: [Cause] = [
-            .rivalRefund, .disputedRefund, .unconfirmed, .untoldCase, .numberlessRefund,
+            .rivalRefund, .disputedRefund, .unconfirmed, .untoldCase, .numberlessRefund, .lateWin,
         ]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
@@ -292,7 +303,9 @@ struct PaymentComparison {
 
     var fault: String? {
         if let difference { return difference }
-        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent
+        // The break of a notice states no money.
+        let unstated = breaks.contains(where: \.lacksAmount) ? wonLate : 0
+        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent + unstated
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
