@@ -57,6 +57,8 @@ extension ClearingBreak {
             found = [.elsewhere] + (amount.minorUnits > 0 ? [.charge] : []) + [.writeOff]
         } else if money?.difference != nil || lacksAmount {
             found = (isOfLine ? [.book] : []) + [.charge, .writeOff]
+        } else if wonWithoutMoney != nil {
+            found = [.charge]
         }
         if line != nil, isOfLine, PaymentID(subject) == nil { found.insert(.adopt, at: 0) }
         // An equal amount does not make a line the twin's merchant's: it is adopted first.
@@ -76,6 +78,7 @@ extension ClearingBreak {
     public var outlook: String? {
         guard heldOrder == nil else { return nil }
         if kind == .double, money?.difference == nil { return "resolve leaves both as they are" }
+        if wonWithoutMoney != nil { return "resolve leaves the dispute lost" }
         let commands = commands
         let endsWait = commands.contains { $0 == .fail || $0 == .resend || $0 == .return }
         if endsWait || orderNumber == 0 || PaymentWait.owns(self) {
@@ -101,7 +104,7 @@ extension ClearingBreak {
     }
 
     /// Whether the source may have moved money that the break does not state, as those from before
-    /// version 20 do not, nor that of a host's win. An operator then names the amount.
+    /// version 20 do not. An operator then names the amount.
     public var lacksAmount: Bool {
         guard money == nil, kind != .file, BookSource(source)?.merchant == nil else { return false }
         return id.hasPrefix(source + ":") || subject == Self.transferSubject

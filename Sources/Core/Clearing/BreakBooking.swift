@@ -28,6 +28,8 @@ public struct BreakBooking: Hashable, Sendable {
         let account: LedgerAccount
         let merchant: MerchantID?
         let now: Timestamp
+        /// Whether `charge` can win the lost dispute of the break's payment.
+        public var winsLate = false
 
         /// - Parameters:
         ///   - account: the one that has the money of the source's broken lines.
@@ -50,7 +52,11 @@ public struct BreakBooking: Hashable, Sendable {
         guard given == nil || found.lacksAmount else {
             throw ClearingError("it has its own amount")
         }
-        guard let amount = found.money?.difference ?? given else {
+        let won = Self.payment(wonBy: action, on: found, in: context)
+        guard won != nil || found.wonWithoutMoney == nil else {
+            throw ClearingError("a win needs cluster version 26, the payment, and its merchant")
+        }
+        guard let amount = found.money?.difference ?? found.wonWithoutMoney ?? given else {
             throw ClearingError("it states no amount: name the amount and the currency")
         }
         guard (1...Adjustment.amountMax).contains(amount.minorUnits.magnitude) else {
@@ -73,6 +79,11 @@ public struct BreakBooking: Hashable, Sendable {
             (slot, step, to) = (payment.stem.slot, .book(payment, line), .processorClearing)
             subjects.append("\(payment)")
         case .charge(let named):
+            if let won {
+                (slot, step) = (won.stem.slot, .book(won, found.money?.line))
+                to = found.wonWithoutMoney == nil ? .acquirerReceivable : context.account
+                break
+            }
             guard let chosen = named ?? context.merchant else {
                 throw ClearingError("it is about no payment here: name the merchant")
             }
@@ -89,6 +100,21 @@ public struct BreakBooking: Hashable, Sendable {
             link: found.source, subjects: subjects, amount: amount, from: context.account, to: to)
         if merchant == context.merchant { adjustment.payment = PaymentID(found.subject) }
         (self.action, self.adjustment, self.step) = (action, adjustment, step)
+    }
+
+    /// Nil also where the operator gives the money to another merchant, or names its amount.
+    private static func payment(
+        wonBy action: BreakAction, on found: ClearingBreak, in context: Context
+    ) -> PaymentID? {
+        guard case .charge(let named) = action, context.winsLate, found.isLateWin,
+            !found.lacksAmount, named == nil || context.merchant == nil || named == context.merchant
+        else { return nil }
+        return PaymentID(found.subject)
+    }
+
+    /// Whether it wins a lost dispute.
+    public var isWin: Bool {
+        if case (.charge, .book) = (action, step) { true } else { false }
     }
 
     private init(action: BreakAction, adjustment: Adjustment, step: Step) {
@@ -117,6 +143,7 @@ public struct BreakBooking: Hashable, Sendable {
         let (sum, gains) = ("\(abs(money.minorUnits)) \(money.currency.code)", money.minorUnits > 0)
         return switch action {
         case .book(let payment): "\(sum) are booked to \(payment)"
+        case .charge where isWin: "the dispute of \(sum) is won"
         case .charge: "\(entered.owner.merchant) is \(gains ? "credited" : "charged") \(sum)"
         case .elsewhere: "\(sum) are settled by another acquirer"
         case .writeOff, .fail, .adopt, .refund: "the gateway \(gains ? "keeps" : "loses") \(sum)"

@@ -37,8 +37,7 @@ public enum BreakMoney: Hashable, Sendable {
     public init?(_ line: ClearingLine, _ currencies: AcquirerCurrencies?) {
         let given = BookAmount(line.amount, line.currency)
         let known = currencies.map { given.money(in: $0) } ?? BreakMoney(moved: given)?.amount
-        // No later line has the money of a win, so an operator has to be able to name it.
-        guard let money = known, line.amount != 0, line.kind != .disputeClosed else { return nil }
+        guard let money = known, line.amount != 0 else { return nil }
         // A bank's notification is followed by the same booking in its statement.
         let isEarly = line.item.hasPrefix(PayoutBookings.Channel.notification.rawValue)
         let isBooking = line.kind == .payoutPaid || line.kind == .payoutReturned

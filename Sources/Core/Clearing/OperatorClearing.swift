@@ -8,7 +8,8 @@ extension PaymentClearing {
     /// Takes a booking's step, and returns its adjustment with the payment's accounts and currency.
     public mutating func take(_ booking: BreakBooking) throws(LineFault) -> Adjustment {
         var (next, adjustment) = (self, booking.adjustment)
-        guard payment.isLive == adjustment.owner.isLive, !payment.isPaidToMerchant else {
+        guard payment.isLive == adjustment.owner.isLive, !payment.isPaidToMerchant || booking.isWin
+        else {
             throw .broken(
                 .state, "the payment is of another mode, or of its merchant's own account")
         }
@@ -24,6 +25,11 @@ extension PaymentClearing {
                 adjustment.converted = Money(
                     minorUnits: -own.entry.merchantGross, currency: payment.settlementCurrency)
             }
+        case .book(_, let line) where booking.isWin:
+            if case .charge(let named?) = booking.action, named != payment.merchant {
+                throw .broken(.state, "the payment is another merchant's")
+            }
+            try next.winLate(line, &adjustment)
         case .book(_, let line): try next.book(line, &adjustment)
         case .none, .undo: break
         }

@@ -212,13 +212,16 @@ public struct PaymentClearing: Sendable {
         .broken(.missingWithUs, "the payment has no such \(line.kind.rawValue)")
     }
 
+    static func detail(ofDispute status: Dispute.Status) -> String {
+        "the dispute is \(status.name) with us"
+    }
+
     static func fault(_ refusal: Refusal) -> LineFault {
         switch refusal {
         case .alreadySettled: .broken(.duplicate, "an earlier line has settled it")
         case .settlementMismatch(let ours, let theirs):
             .broken(.amount, "\(ours.magnitude) with us, \(theirs.magnitude) with them")
-        case .unexpectedDisputeStatus(_, let status):
-            .broken(.state, "the dispute is \(status.name) with us")
+        case .unexpectedDisputeStatus(_, let status): .broken(.state, detail(ofDispute: status))
         case .nothingCaptured: .broken(.state, "it moved no money with us")
         default: .broken(.state, "beyond the limits of a payment's disputes")
         }

@@ -255,6 +255,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case mail
     /// The index of the objects that name a customer, a card or another object.
     case mentions
+    /// The win of a dispute that was lost.
+    case lateWins
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -296,7 +298,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .adoptionFacts, .reachability, .upgradeMarks, .backupInterruptions, .declineAdvice,
             .cardStops, .renewalRecovery, .planIDs, .textExemptions, .knownCards, .riskThresholds,
             .restoreNotices, .postings, .merchantDebts, .merchantControls, .methodPrices, .turnover,
-            .fixedInvoices, .automaticTax, .creditNotes, .mail, .mentions:
+            .fixedInvoices, .automaticTax, .creditNotes, .mail, .mentions, .lateWins:
             .twentySixth
         }
     }

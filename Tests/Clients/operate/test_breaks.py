@@ -12,7 +12,7 @@ from support.browser import inspect, visitor
 from support.cluster import pay
 from support.deadlines import skip_time, started
 from support.demo import Demo, run
-from support.money import Merchant, breaks, operate
+from support.money import DISPUTE_FEE, Merchant, breaks, operate
 from support.operator_console import running_console
 from support.processor_books import cluster_at, settle
 from support.processors import ProcessorDemo, notify, running_processor
@@ -99,6 +99,29 @@ def test_each_action_books_once_and_a_late_line_takes_it_back(demo: Demo) -> Non
     eventually(lambda: any(it["actions"] == ["skip"] for it in breaks(demo)))
     operate(demo, "settlement", "skip", "acquirer-1", "--through", clerk.count - 1)
     eventually(lambda: clerk.show(f"acquirer-1:{clerk.count - 1}")["file"]["is_read"])
+
+
+def test_a_late_win_gives_each_party_the_part_that_it_has_borne(demo: Demo) -> None:
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(1030)
+    refund = shop.v1.refunds.create({"payment_intent": sale.id, "amount": 400})
+    eventually(lambda: shop.v1.refunds.retrieve(refund.id).status == "succeeded")
+    before = sum(shop.balance())
+    clerk = Clerk(demo)
+    case = f"{clerk.line(sale).split(',')[1]},CASE-1,1030,usd"
+    clerk.deliver(clerk.text(f"dispute,{case}"))
+    [dispute] = shop.v1.disputes.list().data
+    assert shop.v1.disputes.close(dispute.id).status == "lost"
+    assert sum(shop.balance()) == before - 630 - DISPUTE_FEE
+
+    clerk.deliver(clerk.text(*[f"dispute_closed,{case}"] * 2))
+    win, repeated = breaks(demo)
+    assert (win["amount"], win["actions"]) == (1030, ["charge", "resolve"])
+    assert "the dispute of 1030 usd is won" in end(demo, "charge", win)
+    assert "is lost any more" in refusal(demo, "charge", repeated)
+    assert shop.v1.disputes.retrieve(dispute.id).status == "won"
+    assert sum(shop.balance()) == sum(it.net for it in shop.transactions()) == before - DISPUTE_FEE
+    assert shop.events("charge.dispute.funds_*")[-1] == "charge.dispute.funds_reinstated"
 
 
 def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:

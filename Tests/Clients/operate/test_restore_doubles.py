@@ -95,6 +95,48 @@ def test_a_line_that_names_no_merchant_waits_for_an_operator(site: Site) -> None
     )
 
 
+def notify(site: Site, line: str) -> None:
+    """Adds a file with one line to those of the stopped host."""
+    folder = site.folder / "acquirer.files/in"
+    _, _, source, number, day, *_ = max(folder.glob("*.csv")).read_text().split("\n")[0].split(",")
+    following = int(number) + 1
+    text = f"header,1,{source},{following},{day},\n{line}\ntrailer,1,{line.split(',')[3]}\n"
+    (folder / f"{following:08}.csv").write_text(text)
+
+
+@pytest.mark.parametrize("disputed", [0, 1], ids=["adopted", "twin"])
+def test_the_late_win_of_a_dispute_names_its_double_again(site: Site, disputed: int) -> None:
+    original = SiteCluster(site).start()
+    copy = lost_after(original, lambda: original.pay(7000))
+    opened(copy)
+    copy.await_all_ready()
+    retry = copy.pay(7000)
+    must("clock", "advance", "2d", *copy.asked)
+    adopt_line(copy, 7000)
+    [double] = eventually(lambda: [it for it in breaks(copy) if it["id"].endswith(":double")])
+    charges = [double["subject"], retry.id]
+    site.processes[0].kill()
+    site.processes[0].wait()
+    files = sorted((site.folder / "acquirer.files/in").glob("*.csv"))
+    sales = [it for file in files for it in file.read_text().splitlines() if it.startswith("sale,")]
+    case = f"{sales[disputed].split(',')[1]},CASE-1,7000,usd"
+    notify(site, f"dispute,{case}")
+    [dispute] = eventually(lambda: copy.v1.disputes.list().data)
+    assert copy.v1.disputes.close(dispute.id).payment_intent == charges[disputed]
+    must("settlement", "resolve", double["id"], "--note", "its dispute is lost", *copy.asked)
+
+    notify(site, f"dispute_closed,{case}")
+    [win] = eventually(lambda: breaks(copy))
+    must("settlement", "charge", win["id"], "--note", "withdrawn", *copy.asked)
+    [again] = eventually(lambda: breaks(copy))
+    assert again["id"] == double["id"]
+    for _ in range(2):
+        must("settlement", "refund", again["id"], "--note", "one order", *copy.asked)
+    [refund] = copy.v1.refunds.list().data
+    assert (refund.payment_intent, refund.amount) == (charges[0], 7000)
+    assert breaks(copy) == []
+
+
 def test_adyens_notifications_and_report_bring_each_act_once(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as adyen:
         original = cluster_at(site, adyen)

@@ -1,4 +1,3 @@
-import Clearing
 import Payments
 import Primitives
 import Testing
@@ -45,25 +44,6 @@ struct DisputeTests {
         #expect(
             walk.run(.closeDispute(number: 0, .lost))
                 == .failure(.unexpectedDisputeStatus(number: 0, .won)))
-    }
-
-    @Test("that a host wins after its loss is a break, by which the merchant can get the money")
-    func wonLate() throws {
-        let walk = Self.paid.after(Self.opened(), .closeDispute(number: 0, .lost))
-        let (payment, reference) = (walk.payment, walk.payment.attempts[0].trace.reference)
-        let line = ClearingLine(
-            .disputeClosed, reference: reference, item: "A", amount: 500, currency: "usd")
-        #expect(!walk.taking(line).isApplied)
-        let found = ClearingBreak(
-            id: "east:5:2", kind: .state, source: "east", subject: "\(payment.id)", detail: "",
-            since: walk.now
-        ).with(BreakMoney(line, .standard), in: walk.clusterVersion)
-        let share = Money(minorUnits: 500, currency: Fixture.usd)
-        let context = BreakBooking.Context(
-            isLive: false, account: .acquirerReceivable, merchant: payment.merchant, now: walk.now)
-        let booking = try BreakBooking(
-            .charge(nil), on: found, given: share, in: context, random: SeededSource(seed: 1))
-        #expect(booking.adjustment.amount == share && booking.adjustment.to == .merchantAvailable)
     }
 
     @Test("that is lost stays taken, and is not paid back a second time")

@@ -8,7 +8,7 @@ public import Primitives
 ///       └── escalated ──▶ needsResponse ◀─ escalated ┘
 ///                            │  │  └──── accepted, or no evidence ─────▶ lost
 ///                            │  └─ evidence ─▶ underReview ─▶ won, lost
-///                            └─ withdrawn ─▶ won
+///                            └─ withdrawn ─▶ won ◀─ withdrawn ─ lost
 public struct Dispute: Hashable, Sendable {
     public enum Reason: UInt8, Sendable, CaseIterable {
         case general = 0
@@ -191,6 +191,6 @@ public struct DisputeCase: Hashable, Sendable {
 public enum DisputeResolution: UInt8, Sendable {
     case won = 0
     case lost
-    /// The cardholder withdraws the dispute.
+    /// The cardholder or the issuer withdraws the dispute, which may have been lost already.
     case withdrawn
 }

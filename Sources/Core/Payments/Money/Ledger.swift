@@ -209,7 +209,9 @@ public struct LedgerEntry: Hashable, Sendable {
     static func disputeWon(_ dispute: Dispute, at: Timestamp) -> LedgerEntry {
         let loss = dispute.amount - dispute.covered
         var postings = LedgerPostings()
-        postings.append(.disputeHold, debit: dispute.amount)
+        // A lost dispute's money has gone on to the acquirer.
+        let source: LedgerAccount = dispute.status == .lost ? .acquirerReceivable : .disputeHold
+        postings.append(source, debit: dispute.amount)
         if dispute.covered > 0 {
             postings.append(.merchantAvailable, debit: -dispute.covered)
         }

@@ -143,7 +143,12 @@ extension Payment {
         guard disputes.indices.contains(number) else {
             return .failure(.noSuchDispute(number: number))
         }
-        guard disputes[number].status.isOpen else { return unexpected(disputes[number]) }
+        let isLateWin =
+            disputes[number].status == .lost && resolution == .withdrawn
+            && context.clusterVersion.supports(.lateWins)
+        guard disputes[number].status.isOpen || isLateWin else {
+            return unexpected(disputes[number])
+        }
         return .success([.disputeClosed(number: number, resolution, at: context.now)])
     }
 
@@ -281,7 +286,7 @@ extension Payment {
             disputes[number].status = .lost
             ledger.append(.disputeLost(dispute, at: at))
         case (.needsResponse, .won), (.underReview, .won), (.needsResponse, .withdrawn),
-            (.underReview, .withdrawn):
+            (.underReview, .withdrawn), (.lost, .withdrawn):
             disputes[number].status = .won
             ledger.append(.disputeWon(dispute, at: at))
         case (.warningClosed, _), (.won, _), (.lost, _):

@@ -209,11 +209,11 @@ public struct Payment: Hashable, Sendable {
 
     /// The ledger entries that a payment can have: a capture has one that is pending, one that
     /// resolves it, and the settlement; a refund two more when it is returned; a dispute its
-    /// withdrawal, its result, and the settlement. A share of a dispute rises until it is whole, or
-    /// until the money is used up that a capture, a refund, a won dispute or a correction brought.
-    /// A lowered share may rise once more.
+    /// withdrawal, its result, the settlement, and a late win. A share of a dispute rises until it
+    /// is whole, or until the money is used up that a capture, a refund, a won dispute or a
+    /// correction brought. A lowered share may rise once more.
     static let ledgerCountMax =
-        4 * Capture.countMax + 11 * PartID.countMax + 1 + 2 * loweringCountMax
+        4 * Capture.countMax + 12 * PartID.countMax + 1 + 2 * loweringCountMax
 
     /// The times that lost refunds can lower a dispute's share: once for each refund.
     static let loweringCountMax = PartID.countMax

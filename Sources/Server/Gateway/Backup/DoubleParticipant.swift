@@ -26,6 +26,9 @@ extension WatchedCharge {
             found.resolution = nil
             return [.stored([.break(found)])]
         }
+        if new.lateWinCount > old.lateWinCount, !old.hasPayersMoney {
+            return await facts(afterLateWinOf: new, in: shard)
+        }
         if old.hasPayersMoney, old.amountReceived == 0, new.amountReceived > 0,
             case let key = BackupRow.charge(WatchedCharge(new, .later)).key(in: shard.group),
             case .backup(.charge(let hold))? = await shard.replica.fetch(key)
@@ -47,6 +50,20 @@ extension WatchedCharge {
             else { return isLost ? WatchedCharge(new, .lost).facts(of: new) : [] }
         }
         return WatchedCharge(new, .later).facts(of: new)
+    }
+
+    /// The payer has paid the charge again, so its twins and its order matter again.
+    private static func facts(afterLateWinOf won: Payment, in shard: ShardGateway) async
+        -> [ShardEvent]
+    {
+        let key = BackupRow.charge(WatchedCharge(won, .later)).key(in: shard.group)
+        guard case .backup(.charge(var row))? = await shard.replica.fetch(key) else { return [] }
+        row.state = .unchecked
+        guard var unclaimed = await shard.replica.clearingBreak("\(won.id):unclaimed") else {
+            return row.facts(of: won)
+        }
+        unclaimed.resolution = nil
+        return row.facts(of: won) + [.stored([.break(unclaimed)])]
     }
 }
 

@@ -91,15 +91,21 @@ struct BreakDesk {
     /// Nil for a source that is not configured any more.
     private func context(of found: ClearingBreak) async -> BreakBooking.Context? {
         let source = treasury.sources.first { $0.name == found.source }
-        guard let isLive = source?.isLive ?? shard.routing.links?.options(of: found.source)?.isLive
+        let link = BookSource(found.source)?.link ?? found.source
+        guard let isLive = source?.isLive ?? shard.routing.links?.options(of: link)?.isLive
         else { return nil }
         var merchant = await payment(of: found)?.merchant
         if let id = PayoutID(found.subject) {
             merchant = await replica.payout(id)?.terms.owner.merchant
         }
-        return BreakBooking.Context(
+        var context = BreakBooking.Context(
             isLive: isLive, account: account(of: found), merchant: merchant,
             now: shard.clock.now(isLive: isLive))
+        // Retention may have removed the payment; a split has only moved it.
+        let isMoved = PaymentID(found.subject).map { !shard.holds($0.stem.slot) } ?? false
+        context.winsLate =
+            shard.host.clusterVersion.supports(.lateWins) && (merchant != nil || isMoved)
+        return context
     }
 
     /// Banks and files in Sunny's format have no books of their own, and so no suspense.
@@ -122,7 +128,7 @@ struct BreakDesk {
         var found = await completed(stored)
         // `resolve` may only have hidden a line or a wait.
         let isWaiting = await payment(of: found).flatMap { found.awaitedItem(of: $0) } != nil
-        guard found.resolution == nil || found.isOfLine || isWaiting else {
+        guard found.resolution == nil || found.isOfLine || found.isLateWin || isWaiting else {
             return .refused("it has ended: \(found.resolution ?? "")")
         }
         guard let context = await context(of: found) else {

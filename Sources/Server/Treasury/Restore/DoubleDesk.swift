@@ -178,7 +178,11 @@ struct DoubleDesk {
         else { return nil }
         if !isExact, await isOtherRenewal(twin, than: lost) { return nil }
         var name = freeName ?? "\(id):double"
-        if let old = await replica.clearingBreak(name), !isExact || old.twin == other {
+        // An operator has resolved the break while a lost dispute had the money of one half.
+        let isWonBack = lost.lateWinCount + twin.lateWinCount > 0
+        if let old = await replica.clearingBreak(name), !isExact || old.twin == other,
+            old.resolution == nil || !isWonBack
+        {
             // The first twin has lost its money, and lends its name to the third charge's break.
             guard let gone = old.twin, await replica.payment(gone)?.mayKeepPayersMoney == false,
                 await replica.clearingBreak("\(gone):double") == nil

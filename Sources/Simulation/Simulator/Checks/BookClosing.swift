@@ -56,6 +56,9 @@ struct BookClosing {
                         counts.append(("sent_under_next_key", 1))
                     }
                 }
+                for one in books.compared where one.wasReturnedCredit && !one.isReturnedCredit {
+                    counts.append(("returned_credit_refunded_again", 1))
+                }
                 for entry in books.payments.flatMap(\.ledger) where entry.merchantNet > 0 {
                     if case .disputeCovered = entry.cause { counts.append(("share_lowered", 1)) }
                 }

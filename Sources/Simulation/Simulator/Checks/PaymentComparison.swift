@@ -191,7 +191,7 @@ struct PaymentComparison {
     private var wonLate: Int64 {
         guard precedesOpening, payment.disputes.contains(where: { $0.status == .lost }),
             theirs.contains(where: { $0.kind == nil && $0.count(.disputeWon) > 0 }),
-            breaks.contains(where: { $0.kind == .state && $0.commands.contains(.charge) })
+            breaks.contains(where: { $0.isLateWin && $0.commands.contains(.charge) })
         else { return 0 }
         return max(0, ours.disputed - journaled.disputed)
     }
@@ -303,8 +303,8 @@ struct PaymentComparison {
 
     var fault: String? {
         if let difference { return difference }
-        // The break of a notice states no money.
-        let unstated = breaks.contains(where: \.lacksAmount) ? wonLate : 0
+        // The break of a notice has no difference.
+        let unstated = breaks.contains { $0.isLateWin && $0.difference == nil } ? wonLate : 0
         let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent + unstated
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"

@@ -125,7 +125,9 @@ final class ActWorkload: Workload {
     private func interruptDecision(_ books: Books) throws -> [String] {
         let shop = shops[1].client
         guard
-            let found = books.breaks.first(where: { $0.commands.contains(.charge) && $0.isOfLine }),
+            let found = books.breaks.first(where: {
+                $0.commands.contains(.charge) && $0.isOfLine && !$0.isLateWin
+            }),
             try !shop.list("/v1/balance_transactions").isEmpty
         else { return [] }
         return try InterruptedDecision(

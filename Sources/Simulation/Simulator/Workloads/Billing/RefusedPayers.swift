@@ -226,6 +226,7 @@ final class RefusedPayers {
             if payer.way.replacesCard || payer.way == .returnedDebit {
                 // A fault may have ended the attempt, so the gateway's books count here.
                 let debt = debt(of: payer, among: bills)
+                if debt != payer.debt { office.count("retries_used_up") }
                 let isTried = hasNewCard(own.first { $0.payment.id == debt }?.payment)
                 expect(isTried, payer, "has a debt that its new default was not tried for")
             } else {

@@ -124,6 +124,7 @@ final class MailWorkload: Workload {
             }
             // The relay goes on deferring that mail.
             if erasures.contains(where: { $0.sale == source && !isErased($0.address) }) {
+                counts["mail_erasure_lost", default: 0] += 1
                 return nil
             }
             let isFine =
