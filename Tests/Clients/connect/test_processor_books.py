@@ -340,6 +340,35 @@ def test_a_dispute_comes_in_and_its_evidence_goes_out(demo: ProcessorDemo, kind:
     assert breaks(demo) == []
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["stripe", "stripe:merchant", "adyen"])
+def test_an_operator_wins_an_accepted_dispute_by_its_line(tmp_path: Path, kind: str) -> None:
+    with running_demo(ProcessorDemo(tmp_path / "demo", kind)) as demo:
+        v1, [processor] = demo.client.v1, demo.processors
+        name = processor.id + (f"/{v1.accounts.retrieve_current().id}" if ":" in kind else "")
+
+        def balance() -> int:
+            funds = v1.balance.retrieve()
+            return sum(it.amount for it in funds.available + funds.pending)
+
+        pay(demo.client, amount=5000)
+        processor.await_lines("capture", 5000)
+        processor.control("dispute")
+        [dispute] = eventually(lambda: v1.disputes.list().data)
+        assert v1.disputes.close(dispute.id).status == "lost"
+        before = balance()
+        assert processor.control("reverse-dispute")[0].endswith("count 1")
+        [notice] = eventually(lambda: breaks(demo))
+        assert notice["actions"] == ["resolve"]
+        settle(demo, processor, name)
+        [line] = [it for it in breaks(demo) if it["id"] != notice["id"]]
+        operate(demo, "settlement", "charge", line["id"], "--note", "withdrawn")
+        operate(demo, "settlement", "resolve", notice["id"], "--note", "see its line")
+        assert v1.disputes.retrieve(dispute.id).status == "won"
+        assert (balance() - before, breaks(demo)) == (0 if ":" in kind else 5000, [])
+        operate(demo, "reconcile")
+
+
 def test_a_capture_that_fails_late_is_booked_back(demo: ProcessorDemo) -> None:
     shop, adyen = Merchant(demo, "manual"), demo.processor("adyen")
     sale = shop.pay(4200, currency="eur")
