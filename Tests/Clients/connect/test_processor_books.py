@@ -358,12 +358,15 @@ def test_an_operator_wins_an_accepted_dispute_by_its_line(tmp_path: Path, kind: 
         assert v1.disputes.close(dispute.id).status == "lost"
         before = balance()
         assert processor.control("reverse-dispute")[0].endswith("count 1")
-        [notice] = eventually(lambda: breaks(demo))
-        assert notice["actions"] == ["resolve"]
+        processor.await_notices()
+        # Only its report tells of Adyen's win.
+        notices = breaks(demo)
+        assert [it["actions"] for it in notices] == ([] if kind == "adyen" else [["resolve"]])
+        for notice in notices:
+            operate(demo, "settlement", "resolve", notice["id"], "--note", "see its line")
         settle(demo, processor, name)
-        [line] = [it for it in breaks(demo) if it["id"] != notice["id"]]
+        [line] = breaks(demo)
         operate(demo, "settlement", "charge", line["id"], "--note", "withdrawn")
-        operate(demo, "settlement", "resolve", notice["id"], "--note", "see its line")
         assert v1.disputes.retrieve(dispute.id).status == "won"
         assert (balance() - before, breaks(demo)) == (0 if ":" in kind else 5000, [])
         operate(demo, "reconcile")

@@ -108,7 +108,7 @@ def test_a_late_win_gives_each_party_the_part_that_it_has_borne(demo: Demo) -> N
     eventually(lambda: shop.v1.refunds.retrieve(refund.id).status == "succeeded")
     before = sum(shop.balance())
     clerk = Clerk(demo)
-    case = f"{clerk.line(sale).split(',')[1]},CASE-1,1030,usd"
+    case = f"{clerk.line(sale).split(',')[1]},CASE-1,1030,usd,fraudulent,2099-01-01"
     clerk.deliver(clerk.text(f"dispute,{case}"))
     [dispute] = shop.v1.disputes.list().data
     assert shop.v1.disputes.close(dispute.id).status == "lost"

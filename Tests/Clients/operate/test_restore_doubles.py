@@ -101,7 +101,8 @@ def notify(site: Site, line: str) -> None:
     _, _, source, number, day, *_ = max(folder.glob("*.csv")).read_text().split("\n")[0].split(",")
     following = int(number) + 1
     text = f"header,1,{source},{following},{day},\n{line}\ntrailer,1,{line.split(',')[3]}\n"
-    (folder / f"{following:08}.csv").write_text(text)
+    (site.folder / "draft").write_text(text)
+    (site.folder / "draft").rename(folder / f"{following:08}.csv")
 
 
 @pytest.mark.parametrize("disputed", [0, 1], ids=["adopted", "twin"])
@@ -119,7 +120,7 @@ def test_the_late_win_of_a_dispute_names_its_double_again(site: Site, disputed: 
     site.processes[0].wait()
     files = sorted((site.folder / "acquirer.files/in").glob("*.csv"))
     sales = [it for file in files for it in file.read_text().splitlines() if it.startswith("sale,")]
-    case = f"{sales[disputed].split(',')[1]},CASE-1,7000,usd"
+    case = f"{sales[disputed].split(',')[1]},CASE-1,7000,usd,fraudulent,2099-01-01"
     notify(site, f"dispute,{case}")
     [dispute] = eventually(lambda: copy.v1.disputes.list().data)
     assert copy.v1.disputes.close(dispute.id).payment_intent == charges[disputed]
