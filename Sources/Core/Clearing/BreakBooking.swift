@@ -49,14 +49,19 @@ public struct BreakBooking: Hashable, Sendable {
         else {
             throw found.refusal
         }
-        guard given == nil || found.lacksAmount else {
+        // Where no win fits, the operator may still give the merchant a sum.
+        let isByHand =
+            given != nil && found.isLateWin && found.isOfLine && action.command == .charge
+        let stated = found.money?.difference
+        guard given == nil || found.lacksAmount || isByHand && (stated == nil || stated == given)
+        else {
             throw ClearingError("it has its own amount")
         }
-        let won = Self.payment(wonBy: action, on: found, in: context)
-        guard won != nil || found.wonWithoutMoney == nil else {
+        let won = given == nil ? Self.payment(wonBy: action, on: found, in: context) : nil
+        guard won != nil || isByHand || found.wonWithoutMoney == nil else {
             throw ClearingError("a win needs cluster version 26, the payment, and its merchant")
         }
-        guard let amount = found.money?.difference ?? found.wonWithoutMoney ?? given else {
+        guard let amount = stated ?? given ?? found.wonWithoutMoney else {
             throw ClearingError("it states no amount: name the amount and the currency")
         }
         guard (1...Adjustment.amountMax).contains(amount.minorUnits.magnitude) else {
@@ -102,7 +107,7 @@ public struct BreakBooking: Hashable, Sendable {
         (self.action, self.adjustment, self.step) = (action, adjustment, step)
     }
 
-    /// Nil also where the operator gives the money to another merchant, or names its amount.
+    /// Nil also where the operator gives the money to another merchant.
     private static func payment(
         wonBy action: BreakAction, on found: ClearingBreak, in context: Context
     ) -> PaymentID? {

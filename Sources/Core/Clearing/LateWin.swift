@@ -35,15 +35,22 @@ extension PaymentClearing {
     mutating func winLate(_ line: BookLine?, _ adjustment: inout Adjustment) throws(LineFault) {
         let currency = payment.terms.amount.currency
         let sum = line?.gross.money(in: context.currencies) ?? adjustment.amount
-        let lost = payment.disputes.filter { $0.status == .lost }
-        let fitting = lost.filter {
-            sum.currency == currency ? $0.amount == sum.minorUnits : lost.count == 1
+        let named = payment.disputes.filter { $0.caseNumber == line?.id }
+        let cases = named.isEmpty ? payment.disputes : named
+        let alike = cases.filter {
+            (sum.currency != currency || $0.amount == sum.minorUnits)
+                && ($0.status == .lost || payment.isWonLate($0))
         }
-        guard let dispute = fitting.first(where: { $0.caseNumber == line?.id }) ?? fitting.first
-        else { throw .broken(.state, "no dispute of this amount is lost any more") }
         let hasMoney = adjustment.to != adjustment.from
-        guard hasMoney || !payment.isSettled(.dispute(number: dispute.number)) else {
-            throw .broken(.state, "the host has taken the money, and no line returns it")
+        let lost = alike.filter {
+            $0.status == .lost && (hasMoney || !payment.isSettled(.dispute(number: $0.number)))
+        }
+        guard let dispute = lost.first else {
+            throw .broken(.state, "no such dispute is lost, or its money is gone with a chargeback")
+        }
+        // A line's money pays for any dispute of its amount. A notice may be a repetition.
+        guard alike.count == 1 || hasMoney && sum.currency == currency else {
+            throw .broken(.state, "it fits several disputes: name the amount and the currency")
         }
         try run(.closeDispute(number: dispute.number, .withdrawn))
         if hasMoney, adjustment.amount.currency != currency {
@@ -54,10 +61,10 @@ extension PaymentClearing {
 
 extension Payment {
     /// The disputes that were lost, and then won.
-    public var lateWinCount: Int {
-        disputes.count { dispute in
-            dispute.status == .won
-                && ledger.contains { $0.cause == .disputeLost(number: dispute.number) }
-        }
+    public var lateWinCount: Int { disputes.count { isWonLate($0) } }
+
+    func isWonLate(_ dispute: Dispute) -> Bool {
+        dispute.status == .won
+            && ledger.contains { $0.cause == .disputeLost(number: dispute.number) }
     }
 }

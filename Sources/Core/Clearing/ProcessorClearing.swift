@@ -96,6 +96,9 @@ extension PaymentClearing {
         var next = self
         let amount = try money(dispute.amount, of: attempt)
         let id = try next.caseNumber(dispute.id, namesCase: dispute.namesCase, amount, attempt)
+        // It may repeat the loss that came before the win. A second chargeback has a line too.
+        let isWonLate = payment.disputes.contains { $0.caseNumber == id && payment.isWonLate($0) }
+        if dispute.stage == .lost, isWonLate { return }
         try next.follow(dispute, as: id, amount)
         self = next
     }

@@ -118,10 +118,11 @@ def test_a_late_win_gives_each_party_the_part_that_it_has_borne(demo: Demo) -> N
     win, repeated = breaks(demo)
     assert (win["amount"], win["actions"]) == (1030, ["charge", "resolve"])
     assert "the dispute of 1030 usd is won" in end(demo, "charge", win)
-    assert "is lost any more" in refusal(demo, "charge", repeated)
+    assert "no such dispute is lost" in refusal(demo, "charge", repeated)
     assert shop.v1.disputes.retrieve(dispute.id).status == "won"
     assert sum(shop.balance()) == sum(it.net for it in shop.transactions()) == before - DISPUTE_FEE
     assert shop.events("charge.dispute.funds_*")[-1] == "charge.dispute.funds_reinstated"
+    assert "is credited 5 usd" in end(demo, "charge", repeated, "--amount", 5, "--currency", "usd")
 
 
 def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:

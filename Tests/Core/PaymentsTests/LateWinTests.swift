@@ -1,4 +1,5 @@
 import Clearing
+import Connectors
 import Payments
 import Primitives
 import Testing
@@ -82,6 +83,25 @@ struct LateWinTests {
         let walk = Self.lost(800, 500)
         let (_, sums) = try charge(found(in: walk, isLine: true), walk)
         #expect(sums[.merchantAvailable] == -500 && sums[.losses] == -300)
+    }
+
+    @Test("is no guess between equal disputes, unless a line brings the money")
+    func equal() throws {
+        let walk = Self.lost(500, 500)
+        #expect(throws: LineFault.self) { try charge(found(in: walk, isLine: false), walk) }
+        let (won, _) = try charge(found(in: walk, isLine: true), walk)
+        #expect(throws: LineFault.self) { try charge(found(in: walk, isLine: false), won) }
+        #expect(try charge(found(in: walk, isLine: true), won).0.payment.lateWinCount == 2)
+    }
+
+    @Test("is not undone by a repeated notice of the loss")
+    func repeatedLoss() throws {
+        let walk = Self.lost(500)
+        let (won, _) = try charge(found(in: walk, isLine: false), walk)
+        var clearing = PaymentClearing(won.payment, in: won.context)
+        let loss = ProcessorDispute(id: "A0", stage: .lost, amount: BookAmount(500, "usd"))
+        try clearing.take(loss, attempt: 0)
+        #expect(clearing.events.isEmpty)
     }
 
     @Test("needs a line once the host has taken the money")

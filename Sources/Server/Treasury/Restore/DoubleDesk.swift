@@ -181,7 +181,7 @@ struct DoubleDesk {
         // An operator has resolved the break while a lost dispute had the money of one half.
         let isWonBack = lost.lateWinCount + twin.lateWinCount > 0
         if let old = await replica.clearingBreak(name), !isExact || old.twin == other,
-            old.resolution == nil || !isWonBack
+            !isWonBack || old.resolution == nil || old.isRefunded || old.twin != other
         {
             // The first twin has lost its money, and lends its name to the third charge's break.
             guard let gone = old.twin, await replica.payment(gone)?.mayKeepPayersMoney == false,
