@@ -16,14 +16,10 @@ load:
     - {kind: limits, case: refunds}
     - mail
 steps:
-  - {name: s1, fault: archive-faulty, at: 750ms, for: 400ms}
   - {name: s2, fault: acquirer-truncating, count: 3, at: 1150ms}
-  - {name: s3, fault: slow-close, target: bridge, by: 250ms, at: 2500ms, for: 800ms}
   - {name: s4, fault: restore, by: 4s, at: 3s}
   - {name: s5, fault: acquirer-truncating, at: 4600ms, for: 8200ms}
   - {name: s6, fault: bandwidth, target: link owner, direction: out, by: 49KB/s, at: 6500ms, for: 1100ms}
-  - {name: s7, fault: latency, target: bridge, by: 1s, at: 7200ms, for: 800ms}
-  - {name: s8, fault: acquirer-503, at: 7800ms, for: 400ms}
+cases: [mail_erasure_lost]
 hypothesis: []
 recovery: 1h
-require_effects: false

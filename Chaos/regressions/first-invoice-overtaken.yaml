@@ -20,8 +20,6 @@ load:
     - retries
 steps:
   - {name: s1, fault: split, at: 3350ms}
-  - {name: s2, fault: archive-faulty, at: 6450ms, for: 400ms}
   - {name: s3, fault: day-end, by: 3d, at: 7250ms}
 hypothesis: []
 recovery: 1h
-require_effects: false

@@ -17,17 +17,13 @@ load:
   workloads:
     - {kind: move, back: some}
     - {kind: controls, merchant: 3}
-    - {kind: limits, case: invoices}
 steps:
   - {name: s1, fault: acquirer-late, link: adyen, by: 19s, at: 2900ms, for: 7700ms}
-  - {name: s2, fault: stop, target: leader, at: 3850ms, for: 400ms}
   - {name: s3, fault: acquirer-late, link: own, by: 19s, at: 4050ms, for: 4s}
   - {name: s4, fault: partition, target: link owner, from: acquirer, direction: in, link: adyen, at: 4850ms, for: 10300ms}
   - {name: s5, fault: day-end, by: 1d, at: 7100ms}
-  - {name: s6, fault: keyring-down, at: 7100ms, for: 1400ms}
   - {name: s7, fault: partition, target: acquirer, link: adyen, at: 7900ms, for: 7300ms}
   - {name: s8, fault: acquirer-declining, link: own, count: 2, at: 8050ms}
   - {name: s9, fault: clock-drift, target: leader, by: 78%, at: 9250ms, for: 600ms}
 hypothesis: []
 recovery: 1h
-require_effects: false

@@ -16,12 +16,10 @@ load:
     - {kind: refusals, code: 57}
 steps:
   - {name: s3, fault: edge-cut-off, at: 2400ms, for: 7100ms}
-  - {name: s4, fault: latency, target: any node, from: acquirer, link: iso8583, by: 450ms, at: 4200ms, for: 400ms}
   - {name: s5, fault: bandwidth, target: any node, by: 57KB/s, at: 4800ms, for: 2500ms}
   - {name: s6, fault: sync-failure, target: any node, at: 5750ms}
   - {name: s7, fault: day-end, by: 92d, at: 7850ms}
-  - {name: s8, fault: archive-faulty, at: 7950ms, for: 500ms}
   - {name: s9, fault: key-rotation, at: 8s}
+cases: [retries_used_up]
 hypothesis: []
 recovery: 1h
-require_effects: false

@@ -19,11 +19,10 @@ steps:
   - {name: s2, fault: restore, at: 1600ms}
   - {name: s3, fault: backup, at: 1650ms}
   - {name: s4, fault: devices-offline, at: 2400ms, for: 700ms}
-  - {name: s5, fault: devices-twice, at: 3500ms, for: 9200ms}
   - {name: s6, fault: restore, by: 3s, at: 3650ms}
   - {name: s7, fault: day-end, by: 1d, at: 4250ms}
-  - {name: s8, fault: sync-failure, target: majority, at: 4500ms}
+  - {name: s8, fault: sync-failure, target: any node, at: 4500ms}
   - {name: s9, fault: power-loss, target: leader, at: 4900ms, for: ever}
+cases: [returned_credit_refunded_again]
 hypothesis: []
 recovery: 1h
-require_effects: false

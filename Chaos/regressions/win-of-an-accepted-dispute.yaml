@@ -16,10 +16,8 @@ load:
     - money
 steps:
   - {name: s2, fault: restore, by: 2s, at: 1100ms}
-  - {name: s3, fault: slow-close, target: leader, from: follower, direction: in, by: 1400ms, at: 1150ms, for: 100ms}
   - {name: s4, fault: power-loss, target: link owner, at: 2600ms, for: 700ms}
   - {name: s5, fault: restore, at: 3650ms}
-  - {name: s6, fault: acquirer-dark, link: adyen, at: 5650ms, for: 300ms}
+cases: [break_win_of_an_accepted_dispute]
 hypothesis: []
 recovery: 1h
-require_effects: false
