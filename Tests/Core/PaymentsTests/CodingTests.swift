@@ -163,12 +163,12 @@ struct CodingTests {
                 try Payment(encoded: bytes + [1] + other)
             }
         }
-        let many = bytes + Self.varint(1008) + (0..<1008).flatMap { _ in entry.encoded }
+        let many = bytes + Self.varint(1070) + (0..<1070).flatMap { _ in entry.encoded }
         #expect(throws: DecodingError.invalid(what: "payment", offset: 0)) {
             try Payment(encoded: Array(many))
         }
-        let most = bytes + Self.varint(1007) + (0..<1007).flatMap { _ in entry.encoded }
-        #expect(try Payment(encoded: Array(most)).ledger.count == 1007)
+        let most = bytes + Self.varint(1069) + (0..<1069).flatMap { _ in entry.encoded }
+        #expect(try Payment(encoded: Array(most)).ledger.count == 1069)
     }
 
     @Test("of metadata and evidence beyond their limits is refused")

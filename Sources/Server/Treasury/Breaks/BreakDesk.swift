@@ -101,7 +101,7 @@ struct BreakDesk {
         var context = BreakBooking.Context(
             isLive: isLive, account: account(of: found), merchant: merchant,
             now: shard.clock.now(isLive: isLive))
-        // Retention may have removed the payment; a split has only moved it.
+        // An old payment may be gone; a split has only moved it.
         let isMoved = PaymentID(found.subject).map { !shard.holds($0.stem.slot) } ?? false
         context.winsLate =
             shard.host.clusterVersion.supports(.lateWins) && (merchant != nil || isMoved)
