@@ -122,7 +122,32 @@ def test_a_late_win_gives_each_party_the_part_that_it_has_borne(demo: Demo) -> N
     assert shop.v1.disputes.retrieve(dispute.id).status == "won"
     assert sum(shop.balance()) == sum(it.net for it in shop.transactions()) == before - DISPUTE_FEE
     assert shop.events("charge.dispute.funds_*")[-1] == "charge.dispute.funds_reinstated"
-    assert "is credited 5 usd" in end(demo, "charge", repeated, "--amount", 5, "--currency", "usd")
+    by_hand = ("--amount", 5, "--currency", "usd")
+    assert "has got money back" in refusal(demo, "charge", repeated, *by_hand)
+    assert "is credited 5 usd" in end(demo, "charge", repeated, *by_hand, "--merchant", shop.id)
+
+
+def test_a_late_win_that_is_credited_by_hand_is_paid_once(demo: Demo) -> None:
+    shop = Merchant(demo, "manual")
+    sales = [shop.pay(1030), shop.pay(1030)]
+    clerk = Clerk(demo)
+    credited, other = (
+        f"{clerk.line(it).split(',')[1]},CASE-{place},1030,usd,fraudulent,2099-01-01"
+        for place, it in enumerate(sales)
+    )
+    clerk.deliver(clerk.text(f"dispute,{credited}", f"dispute,{other}"))
+    for dispute in shop.v1.disputes.list().data:
+        shop.v1.disputes.close(dispute.id)
+    before = sum(shop.balance())
+
+    clerk.deliver(clerk.text(*[f"dispute_closed,{it}" for it in (credited, credited, other)]))
+    first, repeated, own = sorted(breaks(demo), key=lambda it: it["id"])
+    by_hand = ("--amount", 1030, "--currency", "usd")
+    assert "is credited 1030 usd" in end(demo, "charge", first, *by_hand)
+    for options in (by_hand, (), ("--merchant", shop.id)):
+        assert "has got money back" in refusal(demo, "charge", repeated, *options)
+    assert "the dispute of 1030 usd is won" in end(demo, "charge", own)
+    assert sum(shop.balance()) == before + 2 * 1030
 
 
 def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:

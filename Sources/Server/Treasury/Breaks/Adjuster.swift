@@ -28,7 +28,9 @@ struct Adjuster {
                 ? .refused("it did not fit any more") : .done(booking.text(of: known))
         }
         var (facts, held, refusal) = ([ShardEvent](), TransactionActor?.none, BreakAnswer?.none)
+        refusal = await EarlierCredit(replica: replica).refusal(of: booking).map { .refused($0) }
         switch booking.step {
+        case _ where refusal != nil: break
         case .none:
             let (owner, currency) = (adjustment.owner, adjustment.amount.currency)
             // A debt in a currency that the merchant never earns would never be collected.

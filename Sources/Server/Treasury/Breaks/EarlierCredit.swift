@@ -1,0 +1,54 @@
+import Clearing
+import Cluster
+import Gateway
+import Payments
+import Primitives
+import Records
+import StateStore
+
+/// Keeps `charge` from giving a lost dispute's money back twice. One win may open several breaks:
+/// its notice, a repetition of that, and its line. A credit by hand leaves the dispute lost, so the
+/// payment alone does not tell.
+struct EarlierCredit {
+    let replica: Replica<GatewayMachine>
+
+    /// Nil where the booking may be made. In the lane.
+    func refusal(of booking: BreakBooking) async -> String? {
+        // The earlier credit may have had another reason: naming the merchant says so.
+        let isCredit = booking.action == .charge(nil) && booking.step == .none
+        guard booking.isWin || isCredit, booking.adjustment.amount.minorUnits > 0,
+            let id = booking.adjustment.subjects.first.flatMap({ PaymentID($0) }),
+            let payment = await replica.payment(id),
+            let loss = payment.ledger.first(where: {
+                if case .disputeLost = $0.cause { true } else { false }
+            })
+        else { return nil }
+        let isWon = isCredit && payment.lateWinCount > 0
+        let isCredited = await hasCredit(payment, since: loss.at)
+        guard isWon || isCredited else { return nil }
+        return "the merchant has got money back since this payment's dispute was lost: write the "
+            + "break off, or resolve a notice. To credit more, name the merchant and the amount"
+    }
+
+    private func hasCredit(_ payment: Payment, since time: Timestamp) async -> Bool {
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        var position: ListPosition? = ListPosition(created: time.milliseconds, id: "")
+        while let start = position {
+            let query = AggregateQuery(
+                group: replica.group, kind: AggregateKind(.adjustment), owner: owner.listText,
+                cursor: .before(start), limit: AggregateQuery.limitMax)
+            let page = await replica.list(query).compactMap {
+                $0.record.flatMap { Adjustment(record: $0) }
+            }
+            let isFound = page.contains {
+                $0.subjects.first == "\(payment.id)" && $0.to == .merchantAvailable
+                    && $0.amount.minorUnits > 0 && $0.undone == nil
+            }
+            if isFound { return true }
+            position = page.first.map {
+                ListPosition(created: $0.created.milliseconds, id: $0.stem.text)
+            }
+        }
+        return false
+    }
+}
