@@ -144,10 +144,30 @@ def test_a_late_win_that_is_credited_by_hand_is_paid_once(demo: Demo) -> None:
     first, repeated, own = sorted(breaks(demo), key=lambda it: it["id"])
     by_hand = ("--amount", 1030, "--currency", "usd")
     assert "is credited 1030 usd" in end(demo, "charge", first, *by_hand)
-    for options in (by_hand, (), ("--merchant", shop.id)):
+    for options in (by_hand, ()):
         assert "has got money back" in refusal(demo, "charge", repeated, *options)
     assert "the dispute of 1030 usd is won" in end(demo, "charge", own)
     assert sum(shop.balance()) == before + 2 * 1030
+    assert "is won" in end(demo, "charge", repeated, "--merchant", shop.id)
+
+
+def test_a_late_win_is_credited_once_behind_a_split(demo: Demo) -> None:
+    shop = moving_merchant(demo)
+    sale = shop.pay(1030)
+    clerk = Clerk(demo)
+    case = f"{clerk.line(sale).split(',')[1]},CASE-1,1030,usd,fraudulent,2099-01-01"
+    clerk.deliver(clerk.text(f"dispute,{case}"))
+    shop.v1.disputes.close(shop.v1.disputes.list().data[0].id)
+    before = sum(shop.balance())
+    clerk.deliver(clerk.text(*[f"dispute_closed,{case}"] * 2))
+    move_twice(demo, shop)
+
+    first, repeated = breaks(demo)
+    by_hand = ("--amount", 1030, "--currency", "usd", "--merchant", shop.id)
+    end(demo, "charge", first, *by_hand)
+    for options in (by_hand, ()):
+        assert "has got money back" in refusal(demo, "charge", repeated, *options)
+    assert sum(shop.balance()) == before + 1030
 
 
 def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:

@@ -14,20 +14,23 @@ struct EarlierCredit {
 
     /// Nil where the booking may be made. In the lane.
     func refusal(of booking: BreakBooking) async -> String? {
-        // The earlier credit may have had another reason: naming the merchant says so.
-        let isCredit = booking.action == .charge(nil) && booking.step == .none
-        guard booking.isWin || isCredit, booking.adjustment.amount.minorUnits > 0,
-            let id = booking.adjustment.subjects.first.flatMap({ PaymentID($0) }),
+        let adjustment = booking.adjustment
+        guard case .charge(let named) = booking.action, booking.isWin || booking.step == .none,
+            adjustment.amount.minorUnits > 0,
+            let id = adjustment.subjects.first.flatMap({ PaymentID($0) }),
             let payment = await replica.payment(id),
             let loss = payment.ledger.first(where: {
                 if case .disputeLost = $0.cause { true } else { false }
             })
         else { return nil }
-        let isWon = isCredit && payment.lateWinCount > 0
+        // An earlier credit may have had another reason, and naming the merchant says so. It says
+        // nothing where the operator has to name it, as a split has moved the payment.
+        let isMoved = !booking.isWin && named == payment.merchant && adjustment.payment == nil
+        guard named == nil || isMoved else { return nil }
         let isCredited = await hasCredit(payment, since: loss.at)
-        guard isWon || isCredited else { return nil }
-        return "the merchant has got money back since this payment's dispute was lost: write the "
-            + "break off, or resolve a notice. To credit more, name the merchant and the amount"
+        guard isCredited || !booking.isWin && payment.lateWinCount > 0 else { return nil }
+        return "the merchant has got money back since this payment's dispute was lost: resolve "
+            + "a break of the same win" + (isMoved ? "" : ", or name the merchant to pay it again")
     }
 
     private func hasCredit(_ payment: Payment, since time: Timestamp) async -> Bool {
