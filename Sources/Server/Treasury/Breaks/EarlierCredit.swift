@@ -19,23 +19,23 @@ struct EarlierCredit {
             adjustment.amount.minorUnits > 0,
             let id = adjustment.subjects.first.flatMap({ PaymentID($0) }),
             let payment = await replica.payment(id),
-            let loss = payment.ledger.first(where: {
-                if case .disputeLost = $0.cause { true } else { false }
-            })
+            payment.lateWinCount > 0 || payment.disputes.contains(where: { $0.status == .lost })
         else { return nil }
         // An earlier credit may have had another reason, and naming the merchant says so. It says
         // nothing where the operator has to name it, as a split has moved the payment.
         let isMoved = !booking.isWin && named == payment.merchant && adjustment.payment == nil
         guard named == nil || isMoved else { return nil }
-        let isCredited = await hasCredit(payment, since: loss.at)
+        let isCredited = await hasCredit(payment)
         guard isCredited || !booking.isWin && payment.lateWinCount > 0 else { return nil }
-        return "the merchant has got money back since this payment's dispute was lost: resolve "
-            + "a break of the same win" + (isMoved ? "" : ", or name the merchant to pay it again")
+        return "the merchant has got money back for this payment already: end a break of the same "
+            + "win with sunny settlement resolve"
+            + (isMoved ? "" : ", or name the merchant to pay it again")
     }
 
-    private func hasCredit(_ payment: Payment, since time: Timestamp) async -> Bool {
+    /// Also from before the loss, which gets a later time if a restore reads it again.
+    private func hasCredit(_ payment: Payment) async -> Bool {
         let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
-        var position: ListPosition? = ListPosition(created: time.milliseconds, id: "")
+        var position: ListPosition? = ListPosition(created: payment.created.milliseconds, id: "")
         while let start = position {
             let query = AggregateQuery(
                 group: replica.group, kind: AggregateKind(.adjustment), owner: owner.listText,
