@@ -189,6 +189,61 @@ def test_each_statement_acts_once_however_it_arrives(demo: Demo) -> None:
 
 
 @pytest.mark.long
+def test_the_notice_and_the_line_of_a_late_win_pay_the_merchant_once(
+    tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    demo = Demo(tmp_path / "demo", acquirers=2)
+    demo.shape += ["--settlement", "csv", "--dialect", "iso1987-bcd"]
+    demo.start()
+    request.addfinalizer(demo.stop)
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(1030, currency="eur", expand=["latest_charge"])
+    reference = sale.latest_charge.payment_method_details.card.acquirer_reference
+    demo.kill_acquirer()
+    # The simulated host never returns a chargeback, so its mapping has no such kind.
+    settings = demo.folder / f"{demo.node['id']}.yaml"
+    kinds = "funds_reinstated: Reversal, chargeback: Chargeback"
+    settings.write_text(settings.read_text().replace("chargeback: Chargeback", kinds))
+    demo.kill_node()
+    node = subprocess.Popen([binary(), "node", "--config", settings], stderr=subprocess.DEVNULL)
+    request.addfinalizer(node.wait)
+    request.addfinalizer(node.kill)
+    demo.await_ready()
+    day = time.strftime("%F", time.gmtime())
+
+    def deliver(batch: int, *rows: str) -> None:
+        lines = [f"{row},{reference},{batch},{day},CASE-1,," for row in rows]
+        header = "Net,Fee,Gross,Currency,Type,RRN,Batch,Date,Case,Reason,Reply By"
+        file = demo.folder / f"acquirer-1.files/in/{batch}.csv"
+        file.write_text("\n".join([header, *lines, "End\n"]))
+        read = (file.name, True, len(rows))
+        eventually(
+            lambda: (
+                read
+                in [(it.get("name"), it["is_read"], it["lines"]) for it in listing(demo)["files"]]
+            )
+        )
+
+    deliver(901, "1000,30,1030,EUR,Sale", "-1030,0,-1030,EUR,Chargeback")
+    before = sum(shop.balance("eur"))
+    deliver(902, "0,0,1030,EUR,Dispute Won")
+    (notice,) = breaks(demo)
+    by_hand = ("--amount", 1030, "--currency", "eur")
+    operate(demo, "settlement", "charge", notice["id"], *by_hand, "--note", "asked")
+    deliver(903, "1030,0,1030,EUR,Reversal")
+    (line,) = breaks(demo)
+    for options in ((), by_hand):
+        done = run(
+            "settlement", "charge", line["id"], *options, "--note", "x", "--dir", demo.folder
+        )
+        assert "has got money back" in done.stderr
+    operate(demo, "settlement", "resolve", line["id"], "--note", "credited")
+    assert (sum(shop.balance("eur")), breaks(demo)) == (before + 1030, [])
+    rows = operate(demo, "books", "balance", "--from", day, "--through", "2099-01-01")["rows"]
+    assert [it["closing"] for it in rows if it["account"] == "Liabilities:Suspense"] == [0]
+
+
+@pytest.mark.long
 def test_a_row_that_two_files_have_counts_once(
     tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
