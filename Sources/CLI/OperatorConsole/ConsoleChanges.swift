@@ -49,6 +49,7 @@ final class ConsoleChanges: Sendable {
         let payment: String?
         let amount: Int64?
         let currency: String?
+        let again: Bool?
         /// Of a form: one of `formPaths`, and the parameters of that route.
         let path: String?
         let fields: [String: String]?
@@ -81,7 +82,7 @@ final class ConsoleChanges: Sendable {
                 }
                 let input = BreakInput(
                     id: id, note: note, payment: payment, merchant: merchant, amount: amount,
-                    currency: currency)
+                    currency: currency, again: again ?? false)
                 return AdminTarget(action, input)
             case .skip:
                 guard let id, let value else { return nil }

@@ -13,7 +13,8 @@ public enum BreakAction: Hashable, Sendable {
     /// The line is about this payment.
     case book(PaymentID)
     /// The merchant bears the difference, or gains it. Nil for the merchant of the break's subject.
-    case charge(MerchantID?)
+    /// `isAgain`, from version 26 on, pays a late win although the payment has had a credit.
+    case charge(MerchantID?, isAgain: Bool = false)
     /// The gateway does.
     case writeOff
     /// Another acquirer has moved the awaited money.
@@ -148,7 +149,7 @@ extension BreakAction: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .book(let payment): writer.fields(0, payment)
-        case .charge(let merchant): writer.fields(1, merchant)
+        case .charge(let merchant, let isAgain): writer.fields(isAgain ? 12 : 1, merchant)
         case .writeOff: writer.fields(2)
         case .elsewhere: writer.fields(3)
         case .fail: writer.fields(4)
@@ -167,6 +168,7 @@ extension BreakAction: BinaryCodable {
         case 4: self = .fail
         case 10: self = .adopt(try reader.field())
         case 11: self = .refund
+        case 12: self = .charge(try reader.field(), isAgain: true)
         default: throw .invalid(what: "action on a break", offset: start)
         }
     }

@@ -13,6 +13,8 @@ public struct BreakBooking: Hashable, Sendable {
         case book(PaymentID, BookLine?)
         /// Takes back the adjustment with this stem, as its line has come after all.
         case undo(IdentifierStem)
+        /// Pays by hand what may be a late win, and leaves its dispute lost. From version 26 on.
+        case credit(PaymentID)
     }
 
     public let action: BreakAction
@@ -83,7 +85,7 @@ public struct BreakBooking: Hashable, Sendable {
         case .book(let payment):
             (slot, step, to) = (payment.stem.slot, .book(payment, line), .processorClearing)
             subjects.append("\(payment)")
-        case .charge(let named):
+        case .charge(let named, _):
             if let won {
                 (slot, step) = (won.stem.slot, .book(won, found.money?.line))
                 to = found.wonWithoutMoney == nil ? .acquirerReceivable : context.account
@@ -96,6 +98,11 @@ public struct BreakBooking: Hashable, Sendable {
                 throw ClearingError("the payment is another merchant's")
             }
             (merchant, slot, to) = (chosen, chosen.stem.slot, .merchantAvailable)
+            if step == .none, found.mayBeLateWin, context.winsLate, amount.minorUnits > 0,
+                let payment = PaymentID(found.subject)
+            {
+                step = .credit(payment)
+            }
         case .elsewhere: to = .bank
         case .writeOff, .fail, .adopt, .refund: break
         }
@@ -111,7 +118,7 @@ public struct BreakBooking: Hashable, Sendable {
     private static func payment(
         wonBy action: BreakAction, on found: ClearingBreak, in context: Context
     ) -> PaymentID? {
-        guard case .charge(let named) = action, context.winsLate, found.isLateWin,
+        guard case .charge(let named, _) = action, context.winsLate, found.isLateWin,
             !found.lacksAmount, named == nil || context.merchant == nil || named == context.merchant
         else { return nil }
         return PaymentID(found.subject)
@@ -171,6 +178,7 @@ extension BreakBooking: BinaryCodable {
         case .settle(let payment, let item): writer.fields(1, payment, item)
         case .book(let payment, let line): writer.fields(2, payment, line)
         case .undo(let stem): writer.fields(3, stem)
+        case .credit(let payment): writer.fields(4, payment)
         }
     }
 
@@ -185,6 +193,7 @@ extension BreakBooking: BinaryCodable {
         case 1: step = .settle(try reader.field(), try reader.field())
         case 2: step = .book(try reader.field(), try reader.field())
         case 3: step = .undo(try reader.field())
+        case 4: step = .credit(try reader.field())
         default: throw .invalid(what: "step of a booking", offset: start)
         }
     }

@@ -15,6 +15,9 @@ extension ClearingBreak {
             && (detail == Self.lostDispute || detail.hasPrefix(Self.lostDispute + ", in "))
     }
 
+    /// Also the line of a win that fits no dispute, or several.
+    var mayBeLateWin: Bool { [.state, .amount, .currency].contains(kind) }
+
     /// The amount of a late win that brings the gateway no money: a line of a merchant's own
     /// account, or the notice of a host that has never taken it. Only Sunny's own file format has
     /// such a notice, and leaves the line's place out of the detail.
@@ -27,6 +30,16 @@ extension ClearingBreak {
     }
 
     private static let lostDispute = PaymentClearing.detail(ofDispute: .lost)
+}
+
+extension BreakBooking {
+    /// The payment whose late win it may pay, unless the operator has said to pay that again.
+    public var paidOnce: PaymentID? {
+        switch (action, step) {
+        case (.charge(_, false), .book(let id, _)), (.charge(_, false), .credit(let id)): id
+        default: nil
+        }
+    }
 }
 
 extension PaymentClearing {

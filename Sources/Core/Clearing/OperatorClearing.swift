@@ -26,12 +26,12 @@ extension PaymentClearing {
                     minorUnits: -own.entry.merchantGross, currency: payment.settlementCurrency)
             }
         case .book(_, let line) where booking.isWin:
-            if case .charge(let named?) = booking.action, named != payment.merchant {
+            if case .charge(let named?, _) = booking.action, named != payment.merchant {
                 throw .broken(.state, "the payment is another merchant's")
             }
             try next.winLate(line, &adjustment)
         case .book(_, let line): try next.book(line, &adjustment)
-        case .none, .undo: break
+        case .none, .undo, .credit: break
         }
         self = next
         return adjustment

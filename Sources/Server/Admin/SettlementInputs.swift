@@ -50,13 +50,15 @@ package struct BreakInput: AdminInput {
     /// For a break that states none.
     let amount: Int64?
     let currency: String?
+    /// For the `charge` of a late win.
+    let again: Bool
 
     package init(
         id: String, note: String, payment: String? = nil, merchant: String? = nil,
-        amount: Int64? = nil, currency: String? = nil
+        amount: Int64? = nil, currency: String? = nil, again: Bool = false
     ) {
         (self.id, self.note, self.payment, self.merchant) = (id, note, payment, merchant)
-        (self.amount, self.currency) = (amount, currency)
+        (self.amount, self.currency, self.again) = (amount, currency, again)
     }
 
     package func perform(_ action: Action, _ call: AdminCall) async throws(AdminError)
@@ -104,7 +106,7 @@ package struct BreakInput: AdminInput {
         case .charge:
             var named: MerchantID?
             if let merchant { named = try MerchantID(parameter: merchant) }
-            action = .charge(named)
+            action = .charge(named, isAgain: again)
         case .adopt:
             guard let merchant else { throw .wrong("merchant") }
             action = .adopt(try MerchantID(parameter: merchant))

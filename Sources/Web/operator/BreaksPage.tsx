@@ -1,7 +1,7 @@
 // The open breaks, and a form that proposes the end of one.
 import { FormEvent, useContext, useState } from "react";
 import {
-  Button, Card, Column, Dialog, DialogActions, Empty, Field, formatAmount, formatDuration,
+  Button, Card, Check, Column, Dialog, DialogActions, Empty, Field, formatAmount, formatDuration,
   formatName, Loaded, Page, Select, Table, usePolling,
 } from "../design";
 import { get } from "./api";
@@ -62,7 +62,7 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
     propose({
       kind: "end_break", id: found.id, action, note: text("note") ?? "", payment: text("payment"),
       merchant: text("merchant"), amount: asksAmount ? Number(text("amount")) : undefined,
-      currency: text("currency")?.toLowerCase(),
+      currency: text("currency")?.toLowerCase(), again: form.has("again"),
     });
   };
   return (
@@ -83,6 +83,9 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
         )}
         {action === "charge" && (
           <Field label="Merchant" name="merchant" hint="Leave empty for the payment’s merchant." />
+        )}
+        {action === "charge" && ["state", "amount", "currency"].includes(found.kind) && (
+          <Check label="Pay a late win again, although money has come back" name="again" />
         )}
         {asksAmount && (
           <>

@@ -193,7 +193,7 @@ export type Change =
   | { kind: "skip"; id: string; value: string }
   | {
     kind: "end_break"; id: string; action: string; note: string;
-    payment?: string; merchant?: string; amount?: number; currency?: string;
+    payment?: string; merchant?: string; amount?: number; currency?: string; again?: boolean;
   }
   | { kind: "set_schedule"; merchant: string; mode: string; value: string }
   | { kind: "revoke_key"; merchant: string; key: number }

@@ -238,6 +238,11 @@ def test_the_notice_and_the_line_of_a_late_win_pay_the_merchant_once(
         )
         assert "has got money back" in done.stderr
     operate(demo, "settlement", "resolve", line["id"], "--note", "credited")
+    deliver(904, "1000,0,1000,EUR,Reversal")
+    (misfit,) = breaks(demo)
+    done = run("settlement", "charge", misfit["id"], "--note", "x", "--dir", demo.folder)
+    assert misfit["kind"] == "amount" and "has got money back" in done.stderr
+    operate(demo, "settlement", "write-off", misfit["id"], "--note", "sent twice")
     assert (sum(shop.balance("eur")), breaks(demo)) == (before + 1030, [])
     rows = operate(demo, "books", "balance", "--from", day, "--through", "2099-01-01")["rows"]
     assert [it["closing"] for it in rows if it["account"] == "Liabilities:Suspense"] == [0]

@@ -124,7 +124,7 @@ def test_a_late_win_gives_each_party_the_part_that_it_has_borne(demo: Demo) -> N
     assert shop.events("charge.dispute.funds_*")[-1] == "charge.dispute.funds_reinstated"
     by_hand = ("--amount", 5, "--currency", "usd")
     assert "has got money back" in refusal(demo, "charge", repeated, *by_hand)
-    assert "is credited 5 usd" in end(demo, "charge", repeated, *by_hand, "--merchant", shop.id)
+    assert "is credited 5 usd" in end(demo, "charge", repeated, *by_hand, "--again")
 
 
 def test_a_late_win_that_is_credited_by_hand_is_paid_once(demo: Demo) -> None:
@@ -144,11 +144,17 @@ def test_a_late_win_that_is_credited_by_hand_is_paid_once(demo: Demo) -> None:
     first, repeated, own = sorted(breaks(demo), key=lambda it: it["id"])
     by_hand = ("--amount", 1030, "--currency", "usd")
     assert "is credited 1030 usd" in end(demo, "charge", first, *by_hand)
-    for options in (by_hand, ()):
+    named = ("--merchant", shop.id)
+    for options in (by_hand, (), named, by_hand + named):
         assert "has got money back" in refusal(demo, "charge", repeated, *options)
     assert "the dispute of 1030 usd is won" in end(demo, "charge", own)
     assert sum(shop.balance()) == before + 2 * 1030
-    assert "is won" in end(demo, "charge", repeated, "--merchant", shop.id)
+
+    # A break of another kind is not about the win.
+    clerk.deliver(clerk.text(*[clerk.line(sales[0])] * 2))
+    [duplicate] = [it for it in breaks(demo) if it["kind"] == "duplicate"]
+    assert "is credited 1030 usd" in end(demo, "charge", duplicate)
+    assert "is won" in end(demo, "charge", repeated, "--again")
 
 
 def test_a_late_win_is_credited_once_behind_a_split(demo: Demo) -> None:
@@ -168,6 +174,34 @@ def test_a_late_win_is_credited_once_behind_a_split(demo: Demo) -> None:
     for options in (by_hand, ()):
         assert "has got money back" in refusal(demo, "charge", repeated, *options)
     assert sum(shop.balance()) == before + 1030
+    end(demo, "charge", repeated, *by_hand, "--again")
+    assert sum(shop.balance()) == before + 2 * 1030
+
+
+def test_the_console_pays_a_late_win_again_only_on_request(browser: Browser, demo: Demo) -> None:
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(1030)
+    clerk = Clerk(demo)
+    case = f"{clerk.line(sale).split(',')[1]},CASE-1,1030,usd,fraudulent,2099-01-01"
+    clerk.deliver(clerk.text(f"dispute,{case}"))
+    dispute = shop.v1.disputes.close(shop.v1.disputes.list().data[0].id)
+    clerk.deliver(clerk.text(*[f"dispute_closed,{case}"] * 2))
+    end(demo, "charge", breaks(demo)[0], "--amount", 5, "--currency", "usd")
+    with running_console("--dir", demo.folder) as console, visitor(browser) as page:
+        page.goto(console.invite())
+        page.get_by_role("link", name="Breaks").click()
+        dialog = page.get_by_role("dialog")
+        for is_again, plan in ((False, "has got money back"), (True, "1030 usd is won")):
+            page.get_by_role("button", name="End acquirer-1").click()
+            dialog.get_by_label("Note").fill("withdrawn")
+            dialog.get_by_label("Pay a late win again").set_checked(is_again)
+            dialog.get_by_role("button", name="Continue").click()
+            expect(dialog).to_contain_text(plan)
+            if not is_again:
+                page.keyboard.press("Escape")
+        for name in ("Charge the merchant", "Close"):
+            dialog.get_by_role("button", name=name, exact=True).click()
+    assert shop.v1.disputes.retrieve(dispute.id).status == "won"
 
 
 def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:

@@ -138,6 +138,32 @@ def test_the_late_win_of_a_dispute_names_its_double_again(site: Site, disputed: 
     assert breaks(copy) == []
 
 
+def test_a_restored_cluster_knows_that_a_late_win_is_credited(site: Site) -> None:
+    original = SiteCluster(site).start()
+    original.pay(7000)
+    must("clock", "advance", "1d", *original.asked)
+    site.processes[0].kill()
+    site.processes[0].wait()
+    files = sorted((site.folder / "acquirer.files/in").glob("*.csv"))
+    [sale] = [it for file in files for it in file.read_text().split() if it.startswith("sale,")]
+    case = f"{sale.split(',')[1]},CASE-1,7000,usd,fraudulent,2099-01-01"
+    notify(site, f"dispute,{case}")
+    [dispute] = eventually(lambda: original.v1.disputes.list().data)
+    original.v1.disputes.close(dispute.id)
+    notify(site, f"dispute_closed,{case}")
+    [win] = eventually(lambda: breaks(original))
+    by_hand = ("--amount", 7000, "--currency", "usd", "--note", "withdrawn")
+    must("settlement", "charge", win["id"], *by_hand, *original.asked)
+
+    copy = lost_after(original, lambda: None)
+    opened(copy)
+    notify(site, f"dispute_closed,{case}")
+    [repeated] = eventually(lambda: breaks(copy))
+    for options in (by_hand, ("--note", "withdrawn")):
+        answer = refused(75, "settlement", "charge", repeated["id"], *options, *copy.asked)
+        assert "has got money back" in answer
+
+
 def test_adyens_notifications_and_report_bring_each_act_once(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as adyen:
         original = cluster_at(site, adyen)

@@ -78,6 +78,24 @@ struct LateWinTests {
         #expect(returned.payment.amountRefundable == 1000)
     }
 
+    @Test("is checked against earlier credits, unless it is paid again", arguments: [false, true])
+    func paidOnce(isAgain: Bool) throws {
+        let walk = Self.lost(500)
+        var context = BreakBooking.Context(
+            isLive: walk.payment.isLive, account: .suspense, merchant: walk.payment.merchant,
+            now: walk.now)
+        context.winsLate = true
+        for given in [nil, Self.usd(500)] {
+            for named in [nil, walk.payment.merchant] {
+                let booking = try BreakBooking(
+                    .charge(named, isAgain: isAgain), on: found(in: walk, isLine: true),
+                    given: given, in: context, random: SeededSource(seed: 1))
+                #expect(booking.paidOnce == (isAgain ? nil : walk.payment.id))
+                #expect(try BreakBooking(encoded: booking.encoded) == booking)
+            }
+        }
+    }
+
     @Test("first covers the loss of another dispute")
     func several() throws {
         let walk = Self.lost(800, 500)

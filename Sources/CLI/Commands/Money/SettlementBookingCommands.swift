@@ -24,10 +24,13 @@ struct BookingOptions: ParsableArguments {
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    func send(_ action: BreakInput.Action, payment: String? = nil, merchant: String? = nil) throws {
+    func send(
+        _ action: BreakInput.Action, payment: String? = nil, merchant: String? = nil,
+        again: Bool = false
+    ) throws {
         let input = BreakInput(
             id: id, note: note, payment: payment, merchant: merchant, amount: amount,
-            currency: currency)
+            currency: currency, again: again)
         try node.decideBreak(action, id, input, output)
     }
 }
@@ -63,9 +66,12 @@ struct SettlementChargeCommand: ParsableCommand {
     @Option(help: "The merchant. [default: that of the break's payment or payout]")
     var merchant: String?
 
+    @Flag(help: "Pay a late win although the merchant has got money back for its payment.")
+    var again = false
+
     @OptionGroup var options: BookingOptions
 
-    func run() throws { try options.send(.charge, merchant: merchant) }
+    func run() throws { try options.send(.charge, merchant: merchant, again: again) }
 }
 
 struct SettlementWriteOffCommand: ParsableCommand {

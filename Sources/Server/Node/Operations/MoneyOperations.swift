@@ -110,6 +110,7 @@ package actor MoneyOperations: NodePart {
         isTrial: Bool = false
     ) async throws(MoneyObstacle) -> BreakAnswer {
         if [.adopt, .refund].contains(action.command) { try checkVersion(.windowOfDoubt) }
+        if case .charge(_, true) = action { try checkVersion(.lateWins) }
         return try await decide(.end(id: id, action, amount: amount, note: note, isTrial: isTrial))
     }
 

@@ -31,7 +31,7 @@ struct Adjuster {
         refusal = await EarlierCredit(replica: replica).refusal(of: booking).map { .refused($0) }
         switch booking.step {
         case _ where refusal != nil: break
-        case .none:
+        case .none, .credit:
             let (owner, currency) = (adjustment.owner, adjustment.amount.currency)
             // A debt in a currency that the merchant never earns would never be collected.
             if adjustment.to.belongsToMerchant,

@@ -187,7 +187,7 @@ struct BreakDesk {
             now.booking?.isDue = false
             if case .refused(let reason) = answer {
                 switch booking.step {
-                case .none, .book: (now.booking, now.resolution) = (nil, nil)
+                case .none, .book, .credit: (now.booking, now.resolution) = (nil, nil)
                 // The wait has ended in another way, so that there is no difference.
                 case .settle, .undo:
                     now.booking?.isUndone = true

@@ -14,22 +14,16 @@ struct EarlierCredit {
 
     /// Nil where the booking may be made. In the lane.
     func refusal(of booking: BreakBooking) async -> String? {
-        let adjustment = booking.adjustment
-        guard case .charge(let named) = booking.action, booking.isWin || booking.step == .none,
-            adjustment.amount.minorUnits > 0,
-            let id = adjustment.subjects.first.flatMap({ PaymentID($0) }),
-            let payment = await replica.payment(id),
+        guard let id = booking.paidOnce, let payment = await replica.payment(id),
+            booking.isWin || booking.adjustment.owner.merchant == payment.merchant,
             payment.lateWinCount > 0 || payment.disputes.contains(where: { $0.status == .lost })
         else { return nil }
-        // An earlier credit may have had another reason, and naming the merchant says so. It says
-        // nothing where the operator has to name it, as a split has moved the payment.
-        let isMoved = !booking.isWin && named == payment.merchant && adjustment.payment == nil
-        guard named == nil || isMoved else { return nil }
+        // A win refuses by itself a dispute that is won.
+        let isWon = !booking.isWin && payment.lateWinCount > 0
         let isCredited = await hasCredit(payment)
-        guard isCredited || !booking.isWin && payment.lateWinCount > 0 else { return nil }
+        guard isWon || isCredited else { return nil }
         return "the merchant has got money back for this payment already: end a break of the same "
-            + "win with sunny settlement resolve"
-            + (isMoved ? "" : ", or name the merchant to pay it again")
+            + "win with sunny settlement resolve, or pay again with --again"
     }
 
     /// Also from before the loss, which gets a later time if a restore reads it again.
