@@ -224,7 +224,8 @@ def test_the_notice_and_the_line_of_a_late_win_pay_the_merchant_once(
             )
         )
 
-    deliver(901, "1000,30,1030,EUR,Sale", "-1030,0,-1030,EUR,Chargeback")
+    deliver(900, "1000,30,1030,EUR,Sale", "0,0,1030,EUR,Dispute")
+    deliver(901, "-1030,0,-1030,EUR,Chargeback")
     before = sum(shop.balance("eur"))
     deliver(902, "0,0,1030,EUR,Dispute Won")
     (notice,) = breaks(demo)
