@@ -9,7 +9,7 @@ imagePullSecrets: []
 # The members of this region by name, for example
 #
 #   eu-1: {zone: eu-central-1a}
-#   eu-4: {zone: eu-central-1a, set: green, image: "registry.example.com/sunny:0.5.0"}
+#   eu-4: {zone: eu-central-1a, set: green, image: "registry.example.com/sunny:0.6.0"}
 #
 # zone         the machines' label topology.kubernetes.io/zone. It has to match the zone in the
 #              node's file, by which replicas are placed. Without it zones are spread if possible

@@ -104,16 +104,16 @@ def assert_answers(demo: Demo, answers: dict[str, Any]) -> None:
     assert not changes, json.dumps(changes)
 
 
-def assert_goes_on(demo: Demo) -> None:
+def assert_goes_on(demo: Demo, has_books: bool = False) -> None:
     sale = {"amount": next_amount(), "currency": "usd", "payment_method": "pm_card_visa"}
     assert demo.client.v1.payment_intents.create({**sale, "confirm": True}).status == "succeeded"
     demo.assert_reconciled()
     await_newest_version(demo)
-    # The release's history is an opening balance.
+    # The history of a release without books is an opening balance.
     period = ["--from", "2020-01-01", "--through", "2100-01-01"]
     rows = must("books", "balance", *period, "--dir", demo.folder)["rows"]
     openings = [it["opening"] for it in rows if it["currency"] == "usd"]
-    assert any(openings) and sum(openings) == 0
+    assert openings and any(openings) != has_books and sum(openings) == 0
 
 
 def hold_of(answers: dict[str, Any]) -> dict[str, Any]:
@@ -165,12 +165,13 @@ def test_what_a_later_release_stored_opens_whole_and_goes_on(name: str, tmp_path
             if name.startswith("0.2.0") and then.get("cancellation_reason") == "automatic":
                 then["cancellation_reason"] = "expired"
         assert_answers(demo, answers)
-        assert_goes_on(demo)
+        assert_goes_on(demo, has_books=not name.startswith(("0.2.0", "0.3.0", "0.4.0")))
 
 
 @pytest.mark.long
-def test_the_backups_of_the_last_release_are_restored(tmp_path: Path) -> None:
-    with opened(f"{RELEASES[-1][0]}/kinds", 60, tmp_path) as (demo, answers):
+@pytest.mark.parametrize("number", sorted(it.parent.name for it in ARCHIVES.glob("*/kinds.tar.xz")))
+def test_the_backups_of_a_release_are_restored(number: str, tmp_path: Path) -> None:
+    with opened(f"{number}/kinds", 60, tmp_path) as (demo, answers):
         file, data = demo.folder / "eu-1.yaml", demo.folder / "eu-1"
         stopped = time.gmtime((demo.folder / "answers.json").stat().st_mtime + 1)
         copy = demo.folder / "copy.yaml"
@@ -199,4 +200,5 @@ def test_every_release_is_pinned_and_the_next_adds_at_most_one_version() -> None
     numbers = re.findall(r"^## ([\d.]+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
     assert [number for number, _, _ in reversed(RELEASES)] == numbers[1:]
     assert all(list((ARCHIVES / number).glob("*.tar.xz")) for number in numbers[1:])
+    assert (ARCHIVES / numbers[1] / "kinds.tar.xz").exists()
     assert newest_version() - int(RELEASES[-1][2]) in (0, 1)
