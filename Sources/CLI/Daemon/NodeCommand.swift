@@ -64,7 +64,7 @@ package struct NodeCommand: ParsableCommand {
         let signals = Signals(SIGTERM, SIGINT, SIGHUP)
         try hardenProcess()
         switch try ConfigurationFile.readAnyRole(config) {
-        case .member(let file): try runMember(withSampleAge(file), signals)
+        case .member(let file): try runMember(file, signals)
         case .edge(let file):
             let logger = supervision.logger(file.name)
             serve(try EdgeProcess(file, supervision: supervision, logger: logger), signals, logger)
@@ -72,26 +72,25 @@ package struct NodeCommand: ParsableCommand {
     }
 
     /// A shard that has stored its test time keeps it, so this sets no clock back.
-    private func withSampleAge(_ given: NodeFile) throws(CommandFailure) -> NodeFile {
-        guard let sampleAge else { return given }
-        guard given.environment == .development,
-            !given.configuration.links.contains(where: \.isLive)
+    private func firstTestLead(_ file: NodeFile) throws(CommandFailure) -> Int64 {
+        guard let sampleAge else { return 0 }
+        guard file.environment == .development,
+            !file.configuration.links.contains(where: \.isLive)
         else {
             throw CommandFailure(
                 .usage, "--sample-age is for the nodes of a demo", at: config,
                 remedy: "leave it out, or run sunny demo --sample")
         }
-        var file = given
-        file.configuration.gateway.firstTestLead = -Int64(sampleAge) * CivilDay.milliseconds
-        return file
+        return -Int64(sampleAge) * CivilDay.milliseconds
     }
 
     private func runMember(_ file: NodeFile, _ signals: Signals) throws {
+        let lead = try firstTestLead(file)
         let logger = supervision.logger(file.configuration.name)
         try FirstStartMark.move(beside: config, to: file)
         let node = try NodeProcess(
-            file, signals: signals, halt: ProcessHalt(finalStatus: Int32(removedExitCode)),
-            logger: logger)
+            file, firstTestLead: lead, signals: signals,
+            halt: ProcessHalt(finalStatus: Int32(removedExitCode)), logger: logger)
         TrapReporter.install(for: node)
         if pauseTimers {
             logger.warning("timers paused", metadata: ["remedy": "restart without --pause-timers"])

@@ -70,7 +70,7 @@ struct NodeProcess: Sendable {
     ///
     /// - Parameter signals: checked while the cluster does not answer.
     init(
-        _ file: NodeFile, signals: Signals, halt: ProcessHalt, logger: Logger
+        _ file: NodeFile, firstTestLead: Int64, signals: Signals, halt: ProcessHalt, logger: Logger
     ) throws(CommandFailure) {
         (self.file, self.logger, self.halt) = (file, logger, halt)
         let files = try StartFiles(file, logger: logger)
@@ -88,7 +88,7 @@ struct NodeProcess: Sendable {
         let objects = try file.openArchive(vault, metrics: metrics, logger: logger)
         // They are not joined at the end: a bucket may hang, and an object is whole or absent.
         let archivists: [WorkerThread]
-        let configuration: NodeConfiguration
+        var configuration: NodeConfiguration
         do {
             let loop = try UVLoop(name: "node")
             try loop.start()
@@ -111,6 +111,7 @@ struct NodeProcess: Sendable {
             mail = try files.relay?.sender(on: loop, logger: logger)
             probeWorker = try WorkerThread(name: "probes", loop: loop)
             configuration = try files.hostLinks.configuration(on: loop)
+            configuration.gateway.firstTestLead = firstTestLead
             certificateWorker =
                 file.credentials?.signer == nil
                 ? nil : try WorkerThread(name: "certificates", loop: loop)

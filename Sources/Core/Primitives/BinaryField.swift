@@ -13,23 +13,6 @@
 public protocol BinaryField {
     func encode(to writer: inout ByteWriter)
     init(from reader: inout ByteReader) throws(DecodingError)
-
-    /// Writes a count and the values. Only bytes have their own, which copies them at once.
-    static func encodeAll(_ values: [Self], to writer: inout ByteWriter)
-    static func decodeAll(from reader: inout ByteReader) throws(DecodingError) -> [Self]
-}
-
-extension BinaryField {
-    @inlinable public static func encodeAll(_ values: [Self], to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(values.count))
-        for value in values { value.encode(to: &writer) }
-    }
-
-    @inlinable public static func decodeAll(from reader: inout ByteReader) throws(DecodingError)
-        -> [Self]
-    {
-        try reader.readArray { (reader) throws(DecodingError) in try Self(from: &reader) }
-    }
 }
 
 extension ByteWriter {
@@ -97,14 +80,6 @@ extension UInt8: BinaryField {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self = try reader.readByte()
     }
-
-    public static func encodeAll(_ values: [UInt8], to writer: inout ByteWriter) {
-        writer.write(values)
-    }
-
-    public static func decodeAll(from reader: inout ByteReader) throws(DecodingError) -> [UInt8] {
-        try reader.readBytes()
-    }
 }
 
 extension Bool: BinaryField {
@@ -132,13 +107,25 @@ extension Optional: BinaryField where Wrapped: BinaryField {
     }
 }
 
+/// Bytes are copied at once. As a requirement of the protocol, that would give every conforming
+/// type its own copies of these loops.
 extension Array: BinaryField where Element: BinaryField {
     @inlinable public func encode(to writer: inout ByteWriter) {
-        Element.encodeAll(self, to: &writer)
+        if Element.self == UInt8.self {
+            // Proof: both types are the same.
+            return writer.write(unsafeBitCast(self, to: [UInt8].self))
+        }
+        writer.writeVarint(UInt64(count))
+        for value in self { value.encode(to: &writer) }
     }
 
     @inlinable public init(from reader: inout ByteReader) throws(DecodingError) {
-        self = try Element.decodeAll(from: &reader)
+        if Element.self == UInt8.self {
+            // Proof: both types are the same.
+            self = unsafeBitCast(try reader.readBytes(), to: Self.self)
+        } else {
+            self = try reader.readArray { (reader) throws(DecodingError) in try reader.field() }
+        }
     }
 }
 

@@ -24,3 +24,20 @@ extension Box: CustomStringConvertible {
         #endif
     }
 }
+
+/// A large optional member in a box. Each module that copies its owner compiles that copy member by
+/// member, so a smaller owner shortens the build. Nil allocates nothing.
+@propertyWrapper
+public struct Boxed<Value: Sendable>: Sendable {
+    @usableFromInline var box: Box<Value>?
+
+    @inlinable public init(wrappedValue: Value?) { box = wrappedValue.map { Box($0) } }
+
+    @inlinable public var wrappedValue: Value? {
+        get { box?.value }
+        set { self = Boxed(wrappedValue: newValue) }
+    }
+}
+
+extension Boxed: Equatable where Value: Equatable {}
+extension Boxed: Hashable where Value: Hashable {}

@@ -87,6 +87,9 @@ package struct BillingDesk: Sendable {
     ]
 
     /// Calls the engine until it has all its rows. Each round loads a new one, so this ends.
+    ///
+    /// A copy for each kind of result would be two fifths of the module's optimized code.
+    @_semantics("optimize.sil.specialize.generic.never") @inline(never)
     package func run<Value>(
         _ engine: (BillingContext) throws(BillingStop) -> Value
     ) async -> (result: Result<Value, BillingRefusal>, rows: [MerchantRecord]) {

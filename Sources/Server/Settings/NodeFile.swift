@@ -15,7 +15,7 @@ public import Vault
 
 /// The configuration file of a node, read and checked. `docs/reference/configuration.md` explains
 /// every key, and `ClusterConfigs` has examples.
-public struct NodeFile: Sendable {
+public final class NodeFile: Sendable {
     /// A merchant as the file describes it; its keys are in `configuration`.
     public struct Merchant: Hashable, Sendable {
         public let id: String
@@ -88,7 +88,7 @@ public struct NodeFile: Sendable {
     package let monitoring: MonitoringPart?
     package let traces: TracePart?
     package let firewall: FirewallPart
-    public var configuration: NodeConfiguration
+    public let configuration: NodeConfiguration
     /// In the order of the file.
     public let merchants: [Merchant]
 

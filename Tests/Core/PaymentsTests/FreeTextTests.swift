@@ -258,7 +258,7 @@ private struct TextCensus {
             visited.insert(name)
             let owner = mirror.displayStyle == .tuple ? field : name
             for child in mirror.children {
-                let label = (child.label ?? "").drop { $0 == "." }
+                let label = (child.label ?? "").drop { "._".contains($0) }
                 add(child.value, in: "\(owner).\(label)")
             }
         }
@@ -274,6 +274,14 @@ private protocol Wrapper {
 
 extension Optional: Wrapper {
     fileprivate static var wrapped: Any.Type { Wrapped.self }
+}
+
+extension Box: Wrapper {
+    fileprivate static var wrapped: Any.Type { Value.self }
+}
+
+extension Boxed: Wrapper {
+    fileprivate static var wrapped: Any.Type { Value.self }
 }
 
 extension Array: Wrapper {

@@ -146,10 +146,10 @@ public struct SetupIntent: Hashable, Sendable {
         case requiresPaymentMethod(lastFailure: Failure?)
         case requiresConfirmation
         case requiresAction(Challenge)
-        case processing(Verification)
+        indirect case processing(Verification)
         /// The processor has it, and a new leader waits on. From version 22 of the cluster on.
-        case accepted(Verification, Acceptance)
-        case succeeded(PaymentMethodSnapshot, networkTransactionID: String?, at: Timestamp)
+        indirect case accepted(Verification, Acceptance)
+        indirect case succeeded(PaymentMethodSnapshot, networkTransactionID: String?, at: Timestamp)
         case canceled(reason: CancellationReason?, at: Timestamp)
 
         public var name: Refusal.StatusName {

@@ -45,7 +45,7 @@ public struct CustomerBilling: Hashable, Sendable {
     /// Digests of a copied customer's fields, as Stripe has last shown them. They are here to be
     /// erased with it. From version 26 of the cluster on.
     public var seenAtSource: [UInt64] = []
-    public var discount: Discount?
+    @Boxed public var discount: Discount?
     public var taxExemption = TaxExemption.none
     public var footer: String?
     public var customFields: Metadata = []

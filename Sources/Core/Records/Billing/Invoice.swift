@@ -140,7 +140,7 @@ public struct Invoice: Hashable, Sendable {
     public var version: UInt64 = 1
     public var status = Status.draft
     public var finalization: Finalization?
-    public var tentative: Tentative?
+    @Boxed public var tentative: Tentative?
     public var collection = Collection.none
     /// The schedule or the hold that goes on if the requested or running attempt fails. For a draft
     /// it is `held` if finalization shall lead there.
@@ -193,7 +193,7 @@ public struct Invoice: Hashable, Sendable {
     public var metadata: Metadata = []
     public var isErased = false
     /// Nil for a draft. This and the next fields are stored from version 26 of the cluster on.
-    public var issuance: Issuance?
+    @Boxed public var issuance: Issuance?
     /// Nil under fixed tax rates.
     public var automaticTax: AutomaticTax?
     /// Nil if it is charged automatically.

@@ -9,7 +9,7 @@ public struct BilledAmount: Hashable, Sendable {
     public var quantity: Int64 = 1
     public var description: String?
     /// Nil for an amount that the merchant has named.
-    public var price: Price?
+    @Boxed public var price: Price?
     public var subscriptionItem: SubscriptionItemID?
     public var isProration = false
     /// The lines whose unused time a proration credits.

@@ -88,7 +88,7 @@ public struct SessionUpdate: Hashable, Sendable {
 }
 
 /// A merchant's object of the payment page. From version 7 of the cluster on.
-public enum CheckoutRecord: Hashable, Sendable {
+public indirect enum CheckoutRecord: Hashable, Sendable {
     case session(CheckoutSession)
     case link(PaymentLink)
 

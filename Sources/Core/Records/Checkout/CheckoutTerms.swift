@@ -101,7 +101,7 @@ public struct CheckoutTerms: Hashable, Sendable {
     /// The parameter `customer_update`. From version 18 on.
     public var updatedParts: [CustomerPart] = []
     /// Set where billing quotes the amount, and a form has to agree to it. From version 23 on.
-    public var quoted: SubscriptionOrder?
+    @Boxed public var quoted: SubscriptionOrder?
     /// Unless it is plain, the order is `quoted`.
     public var sale = SaleTerms()
 

@@ -58,7 +58,7 @@ public struct SubscriptionOrder: Hashable, Sendable {
     public var alwaysSavesMethod = true
     /// As of the creation, and then of the last form.
     public var quote = SubscriptionQuote()
-    public var agreement: Agreement?
+    @Boxed public var agreement: Agreement?
     /// Such an order has only its discount, quote and agreement; with `SaleTerms` also lines.
     public private(set) var isSinglePayment = false
 
@@ -131,7 +131,7 @@ public struct SubscriptionQuote: Hashable, Sendable {
     public var lines: [Line] = []
     public var taxes: [Tax] = []
     /// The session's own, as it is after the redemption. The customer's may apply in its place.
-    public var coupon: Coupon?
+    @Boxed public var coupon: Coupon?
     public var promotionCode: PromotionCodeID?
     public var code: String?
     /// The total with the customer's balance: the amount of the session's payment.

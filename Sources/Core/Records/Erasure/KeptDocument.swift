@@ -6,7 +6,7 @@ public import Primitives
 public struct KeptDocument: Hashable, Sendable {
     /// For a credit note it gives both parties.
     public let invoice: Invoice
-    public let note: CreditNote?
+    @Boxed public private(set) var note: CreditNote?
 
     /// Leaves out the contact details and metadata, which no tax law asks for.
     public init(_ invoice: Invoice, note: CreditNote? = nil) {
@@ -17,7 +17,8 @@ public struct KeptDocument: Hashable, Sendable {
         for place in invoice.lines.indices { invoice.lines[place].billed.metadata = [] }
         note?.metadata = []
         for place in note?.lines.indices ?? 0..<0 { note?.lines[place].part.billed.metadata = [] }
-        (self.invoice, self.note) = (invoice, note)
+        self.invoice = invoice
+        self.note = note
     }
 
     /// That of its original.

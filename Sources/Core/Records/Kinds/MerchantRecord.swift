@@ -13,7 +13,7 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case auditLine(AuditLine)
     indirect case setupIntent(SetupIntent)
     indirect case money(MoneyRecord)
-    indirect case checkout(CheckoutRecord)
+    case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
     indirect case charts(ChartBook)
     indirect case cardFiles(CardFileBook)

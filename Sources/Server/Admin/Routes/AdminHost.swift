@@ -4,7 +4,7 @@ package import Settings
 package import Telemetry
 
 /// A node's process, as the admin routes see it.
-package struct AdminHost: Sendable {
+package final class AdminHost: Sendable {
     let served: ServedNode
     let file: NodeFile
     let console: ConsoleService

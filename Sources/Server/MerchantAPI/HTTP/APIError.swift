@@ -1,4 +1,5 @@
 package import Payments
+package import Primitives
 
 /// An error of a request, as the caller sees it.
 package struct APIError: Error, Sendable {
@@ -23,13 +24,9 @@ package struct APIError: Error, Sendable {
     package var payment: Payment?
     /// The request that failed, for declines: its charge and card are shown.
     package var request: AcquirerRequest?
-    /// The setup intent as it is, for errors that show it.
-    package var setup: SetupIntent? {
-        get { boxedSetup.first }
-        set { boxedSetup = newValue.map { [$0] } ?? [] }
-    }
-    /// On the heap, as every `try` has room for an error in its task's frame.
-    private var boxedSetup: [SetupIntent] = []
+    /// The setup intent as it is, for errors that show it. It is boxed, as every `try` has room
+    /// for an error in its task's frame.
+    @Boxed package var setup: SetupIntent?
     /// The value of `Stripe-Should-Retry`; nil without one.
     package var shouldRetry: Bool?
     /// The value of `Location`: the address for this request.

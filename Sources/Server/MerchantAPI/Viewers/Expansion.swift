@@ -84,10 +84,6 @@ struct ExpandedObjects: Sendable {
     var records: [IdentifierStem: MerchantRecord] = [:]
     /// For a customer's `tax`.
     var taxedCountries: [Country] = []
-    var account: ShownAccount? {
-        get { boxedAccount.first }
-        set { boxedAccount = newValue.map { [$0] } ?? [] }
-    }
-    /// On the heap, as every request carries an expansion, and nearly none an account.
-    private var boxedAccount: [ShownAccount] = []
+    /// It is boxed, as every request carries an expansion, and nearly none an account.
+    @Boxed var account: ShownAccount?
 }

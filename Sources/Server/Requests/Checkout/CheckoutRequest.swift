@@ -4,7 +4,7 @@ public import Records
 import Vault
 
 /// A command about a session or a link. From version 7 of the cluster on, as the queries.
-public enum CheckoutCommand: Sendable {
+public indirect enum CheckoutCommand: Sendable {
     /// Without a time, it lives as long as a session can. The shard reads an order with stored
     /// prices or products, and puts it into the terms.
     case createSession(CheckoutTerms, expires: Timestamp?, order: OrderDraft? = nil)
