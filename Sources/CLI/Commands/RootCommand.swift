@@ -155,10 +155,9 @@ extension RootCommand {
         } catch {
             error.end()
         }
-        do { return try parseAsRoot(words) } catch {
-            if exitCode(for: error) == .validationFailure,
-                let mistake = CommandCall(words, root: self).mistypedOption
-            {
+        let present = CommandCall(words, root: self)
+        do { return try present.parsed ?? parseAsRoot(words) } catch {
+            if exitCode(for: error) == .validationFailure, let mistake = present.mistypedOption {
                 mistake.end()
             }
             throw error

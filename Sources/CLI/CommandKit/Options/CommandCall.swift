@@ -20,6 +20,15 @@ package struct CommandCall {
         arguments = Array(words.dropFirst(path.count))
     }
 
+    /// The command with its arguments; nil for a mistake or a request for help, whose texts need
+    /// the commands above it. From the root, the parser would first read all commands, which takes
+    /// longer than most of them run.
+    package var parsed: (any ParsableCommand)? {
+        guard let parsed = try? command.parseAsRoot(arguments) else { return nil }
+        let own = command.configuration.defaultSubcommand ?? command
+        return type(of: parsed) == own ? parsed : nil
+    }
+
     /// The arguments that the command declares, from the parser's description of it.
     var declared: [DeclaredArgument] {
         struct Description: Decodable {
