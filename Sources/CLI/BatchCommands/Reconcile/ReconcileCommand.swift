@@ -374,12 +374,12 @@ struct ReconcileCommand: ParsableCommand {
     ) throws {
         let path = "/admin/\(name)"
         let names = sides.nodes.map(\.name).joined(separator: ", ")
-        var open = Set(0..<Slot.count)
+        var open = RangeSet(0..<Slot.count)
         var isAnswered = false
         for (name, address) in sides.nodes where !open.isEmpty {
             guard let held = slots(at: address) else { continue }
             isAnswered = true
-            let new = open.intersection(held.flatMap { $0.clamped(to: 0..<Slot.count) })
+            let new = open.intersection(RangeSet(held))
             guard !new.isEmpty, try tell(path, new, by: name, at: address, body) else { continue }
             guard Set(slots(at: address) ?? []).isSuperset(of: held) else {
                 throw CommandFailure(
@@ -418,7 +418,7 @@ struct ReconcileCommand: ParsableCommand {
     /// Passes the payments of some slots from a node; false when it does not have their present
     /// state.
     private func tell<Record: LedgerRecord>(
-        _ path: String, _ slots: Set<Int>, by name: String,
+        _ path: String, _ slots: RangeSet<Int>, by name: String,
         at address: SocketAddress, _ body: (Record, [UInt8]) throws -> Void
     ) throws -> Bool {
         var result = Result<Void, any Error>.success(())

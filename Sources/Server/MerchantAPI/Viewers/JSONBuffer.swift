@@ -71,7 +71,8 @@ struct JSONBuffer {
 
     @inline(never)
     private mutating func grow(by addedCount: Int) {
-        bytes.append(contentsOf: repeatElement(Self.blank, count: max(addedCount, bytes.count)))
+        // An unoptimized build would copy any other sequence byte by byte.
+        bytes += [UInt8](repeating: Self.blank, count: max(addedCount, bytes.count))
     }
 
     /// Whether a byte needs no escape in a quoted text.

@@ -16,7 +16,8 @@ struct SparseBytes: Sendable {
             let (page, start) = position.quotientAndRemainder(dividingBy: Self.pageByteCount)
             let length = min(Self.pageByteCount - start, end - position)
             if pages[page].isEmpty {
-                result.append(contentsOf: repeatElement(0, count: length))
+                // An unoptimized build would copy any other sequence byte by byte.
+                result += [UInt8](repeating: 0, count: length)
             } else {
                 result.append(contentsOf: pages[page][start..<start + length])
             }
