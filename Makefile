@@ -18,10 +18,9 @@ SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
 ARGS ?=
 
-# There are two builds (docs/internals/decisions/code.md#builds):
-# the optimized one, whose objects programs and tests share, and a
-# quick one for `check` and `demo`. Full debug information would only cost time in either.
-# So would an index for editors, and LLVM's check of what the Swift compiler hands it.
+# There are two builds (docs/internals/decisions/code.md#builds): a quick one for `demo`, `test` and
+# `check`, and the optimized one for all else. Full debug information would only cost time in
+# either. So would an index for editors, and LLVM's check of what the Swift compiler hands it.
 BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only --disable-index-store \
   -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify
 SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
@@ -34,7 +33,7 @@ WHOLE_MODULES := $(addprefix -Xswiftc ,-whole-module-optimization -disable-batch
   $(addprefix -Xfrontend ,-enable-single-module-llvm-emission -disable-incremental-llvm-codegen \
     -disable-debugger-shadow-copies -sil-verify-none))
 # A change is built fastest file by file. Other flags compile all Swift again, so `check` leaves
-# this mark, and from then on the demo is built that way too.
+# this mark, and from then on `demo` and `test` build that way too.
 BY_FILE := $(SUNNY_SCRATCH)/quick/by-file
 DEMO_FLAGS = $(QUICK_FLAGS) $(shell [ -e "$(BY_FILE)" ] || echo $(WHOLE_MODULES))
 # The compiler is about a tenth faster with mimalloc, on huge pages.
@@ -54,6 +53,7 @@ TEST_FLAGS := --disable-testable-imports --enable-swift-testing --disable-xctest
 BUILT := $(abspath $(SUNNY_SCRATCH))/release
 QUICK := $(abspath $(SUNNY_SCRATCH))/quick/debug
 BINARY := $(BUILT)/sunny
+RECORDS := $(abspath $(SUNNY_SCRATCH))/tiers
 SOURCES := Package.swift Sources Tests Till
 PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 
@@ -119,12 +119,15 @@ system-long: browser
 browser: system
 	@$(call install,$(BROWSER))
 
-# The lists are complete, and Python compiles the small part that is imported.
+# The lists are complete, and Python compiles the small part that is imported. Container images
+# often forbid it to keep that, and then each process would compile its libraries again.
+unexport PYTHONDONTWRITEBYTECODE
 PIP_INSTALL := -m pip install -q --disable-pip-version-check --no-deps --no-compile
 
+# Debian's Python is built with profile-guided optimization, which one on the path may lack.
 # The copy says what was installed, so that a change of the list installs anew.
 $(SUNNY_VENV)/installed.txt: $(REQUIREMENTS) | system
-	@[ -x "$(SUNNY_VENV)/bin/python" ] || python3 -m venv "$(SUNNY_VENV)"
+	@[ -x "$(SUNNY_VENV)/bin/python" ] || /usr/bin/python3 -m venv "$(SUNNY_VENV)"
 	@cmp -s "$<" "$@" || "$(SUNNY_VENV)/bin/python" $(PIP_INSTALL) -r "$<"
 	@cp "$<" "$@"
 
@@ -143,7 +146,7 @@ $(SUNNY_VENV)/debian: | setup
 	@mv "$@.new" "$@"
 
 $(SUNNY_VENV)/shops/%/installed.txt: Tests/Clients/shops/%/requirements.txt | $(PYTHON)
-	@cmp -s "$<" "$@" || { python3 -m venv --clear "$(@D)" \
+	@cmp -s "$<" "$@" || { /usr/bin/python3 -m venv --clear "$(@D)" \
 	  && "$(@D)/bin/python" $(PIP_INSTALL) -r "$<"; }
 	@cp "$<" "$@"
 
@@ -186,8 +189,8 @@ image: build ### Make the container image sunny, in root's store of buildah.
 DUCKDB := $(or $(SUNNY_DUCKDB),$(abspath $(SUNNY_VENV))/bin/duckdb)
 .PHONY: engine
 engine:
-	@[ -x "$(DUCKDB)" ] || { $(call install,python3-venv); python3 -m venv "$(SUNNY_VENV)"; \
-	  "$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check \
+	@[ -x "$(DUCKDB)" ] || { $(call install,python3-venv); /usr/bin/python3 -m venv "$(SUNNY_VENV)"; \
+	  "$(SUNNY_VENV)/bin/python" $(PIP_INSTALL) \
 	    $$(grep '^duckdb-cli==' $(REQUIREMENTS)); }
 
 # The same for the PDFs of invoices.
@@ -195,8 +198,8 @@ WEASYPRINT := $(or $(SUNNY_WEASYPRINT),$(abspath $(SUNNY_VENV))/bin/weasyprint)
 .PHONY: pdf-engine
 pdf-engine:
 	@[ -x "$(WEASYPRINT)" ] || { $(call install,python3-venv $(PDF_PACKAGES)); \
-	  python3 -m venv "$(SUNNY_VENV)"; \
-	  "$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check \
+	  [ -x "$(SUNNY_VENV)/bin/pip" ] || /usr/bin/python3 -m venv "$(SUNNY_VENV)"; \
+	  "$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check --no-compile \
 	    -c $(REQUIREMENTS) -c $(LONG_REQUIREMENTS) weasyprint; }
 
 # Not before a subcommand, such as stop.
@@ -206,12 +209,13 @@ DEMO_OWN := --dir --dir=% --nodes% --regions% --acquirers% --processors% --diale
   --settlement% --bank% --methods --no-methods --no-card-numbers
 DEMO_DIR = $(if $(filter $(DEMO_OWN),$(ARGS)),,--dir demo)
 
-# Without DuckDB the demo starts too, and says that it has no charts.
+# Without DuckDB the demo starts too, and says that it has no charts. The engines are installed
+# beside the build, whose first and last steps leave a core idle.
 demo: ## Run three regions with a sample business on this machine, to try out.
 	@[ -x "$(QUICK)/sunny" ] || echo "The first build takes minutes. It is not optimized: to measure, use make build."
 	@$(MAKE) -s web $(BUILD_INFO)
-	@$(MAKE) -s -k -j1 engine pdf-engine >/dev/null 2>&1 || true
-	@$(SWIFT_BUILD) $(DEMO_FLAGS) --product sunny
+	@nice -n 19 $(MAKE) -s -k -j1 engine pdf-engine >/dev/null 2>&1 & \
+	  trap wait EXIT; $(SWIFT_BUILD) $(DEMO_FLAGS) --product sunny
 	@[ ! -x "$(DUCKDB)" ] || export SUNNY_DUCKDB="$(DUCKDB)"; \
 	  [ ! -x "$(WEASYPRINT)" ] || export SUNNY_WEASYPRINT="$(WEASYPRINT)"; \
 	  exec "$(QUICK)/sunny" demo $(DEMO_START) $(ARGS) $(DEMO_DIR)
@@ -237,23 +241,28 @@ check: test-long-setup
 	cd Tests/Clients && SUNNY_BIN="$(QUICK)/sunny" $(PYTEST) $(TEST)
 endif
 
-test: system ## Check the format, build everything, run the first tier of tests, and time each part.
-	@python3 Tests/run.py "$(BUILT)" --tier first
+test: system ## Check the format, and run the first tier of tests on the demo's build.
+	@python3 Tests/run.py "$(QUICK)" --tier first --records "$(RECORDS)"
 
 .PHONY: budget
 budget: build-setup ### Record the work of a payment, to which `test` holds it.
-	@$(MAKE) -s build-tests
+	@$(MAKE) -s build-long-tests
 	@SUNNY_RECORD=1 python3 Tests/run.py "$(BUILT)" --only PaymentBudgetTests
 
 .PHONY: test-long test-tiers
-test-long: system ## Run the tests that are marked long.
-	@python3 Tests/run.py "$(BUILT)" --tier long
+test-long: system ## Run the tests that are marked long, on the optimized build.
+	@python3 Tests/run.py "$(BUILT)" --tier long --records "$(RECORDS)"
 
 test-tiers: ### Fail if a test was in neither the last `test` nor the last `test-long`.
-	@python3 Tests/tiers.py "$(abspath $(SUNNY_SCRATCH))/tiers"
+	@python3 Tests/tiers.py "$(RECORDS)"
+
+.PHONY: weight
+weight: ### After both tiers: keep their times and the sizes of modules as those of a release.
+	@python3 Tests/weight.py "$(RECORDS)"
 
 # The parts that Tests/run.py calls.
-.PHONY: check build-setup test-setup test-long-setup build-tests test-clients test-virtual
+.PHONY: check build-setup test-setup test-long-setup build-quick build-quick-tests \
+  build-long-tests test-clients test-virtual
 build-setup: web $(BUILD_INFO)
 
 test-setup: $(PYTHON) $(FIRST_SHOP) browser build-setup
@@ -261,8 +270,16 @@ test-setup: $(PYTHON) $(FIRST_SHOP) browser build-setup
 test-long-setup: test-setup setup
 	@$(MAKE) -s -j2 $(LONG_SHOPS) $(SUNNY_VENV)/debian
 
-build-tests:
-	@$(SWIFT_BUILD) $(SWIFT_FLAGS) --build-tests --explicit-target-dependency-import-check error
+build-quick:
+	@$(SWIFT_BUILD) $(DEMO_FLAGS)
+
+# Only the tests, as the programs are running and must not be linked again.
+build-quick-tests:
+	@nice -n 19 $(SWIFT_BUILD) $(DEMO_FLAGS) --product sunnyPackageTests \
+	  --explicit-target-dependency-import-check error
+
+build-long-tests:
+	@SUNNY_TIER=long $(SWIFT_BUILD) $(SWIFT_FLAGS) --build-tests
 
 test-clients:
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(PYTEST) --numprocesses auto --dist loadfile $(ARGS)
@@ -277,7 +294,8 @@ COUNTED := $(abspath $(COVERAGE))
 
 .PHONY: coverage coverage-report
 coverage: test-long-setup ### Run every test with counters, and say which lines have run.
-	SUNNY_COVERAGE=1 $(MAKE) build-tests SUNNY_SCRATCH="$(COUNTED)"
+	@SUNNY_COVERAGE=1 $(SWIFT_BUILD) -c release --scratch-path "$(COUNTED)" $(BUILD_FLAGS) \
+	  --build-tests
 	@status=0; python3 Tests/run.py "$(COUNTED)/release" --profiles "$(COUNTED)/profiles" \
 	  || status=$$?; $(MAKE) -s coverage-report; exit $$status
 
@@ -375,7 +393,7 @@ $(LAST_QUICK):
 .PHONY: last-release test-upgrade
 last-release: $(LAST_QUICK) ### Build the last release quickly, for `test-upgrade`.
 
-test-upgrade: ### After `test`: upgrade from the last release under payments, if that is built.
+test-upgrade: ### After `test-long`: upgrade from the last release under payments, if that is built.
 	@if [ -x "$(LAST_QUICK)" ]; then cd Tests/Clients \
 	  && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$(LAST_QUICK)" $(PYTEST) \
 	    test_upgrade.py::test_nodes_of_a_release_are_replaced_one_at_a_time; \

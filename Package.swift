@@ -18,10 +18,18 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// For tests, and for code that only reads a command line or a configuration, or asks a node.
-/// Without the second flag the compiler would check such a module twice.
+/// For tests, and for code whose users would not wait a fifth longer without the optimizer
+/// (docs/internals/decisions/code.md#builds). Such a module is checked once, and compiled into one
+/// object, so that its files share the code that copies large values.
 let unoptimized: [SwiftSetting] =
-    strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
+    strict + [
+        .unsafeFlags(
+            ["-Onone", "-no-emit-module-separately-wmo"]
+                + [
+                    "-enable-single-module-llvm-emission", "-disable-incremental-llvm-codegen",
+                    "-disable-debugger-shadow-copies", "-sil-verify-none",
+                ].flatMap { ["-Xfrontend", $0] }, .when(configuration: .release))
+    ]
 
 /// For the one Swift importer of each C library: every unsafe use is written `unsafe`.
 let strictMemory: [SwiftSetting] =
@@ -90,17 +98,30 @@ func layer(_ folder: String, _ targets: [Target]) -> [Target] {
     return targets
 }
 
-/// Optimizing a test takes longer than running it, unless its own code explores or fuzzes.
+/// The tests that a target has for `make test-long`.
+enum LongTests {
+    case none
+    /// They leave the work to the product. Optimizing them would take longer than running them.
+    case plain
+    /// Their own code explores, fuzzes or counts allocations.
+    case optimized
+}
+
+/// `make test-long` compiles only the targets that it runs.
+let isLongTier = Context.environment["SUNNY_TIER"] == "long"
+var onlyInFirstTier: Set<String> = []
+
 @MainActor
 func tests(
     of name: String, _ dependencies: [Target.Dependency] = [], excluding files: [String] = [],
-    optimized: Bool = false
+    long: LongTests = .none
 ) -> Target {
     guard let layer = layers[name] else { fatalError("no layer has a target \(name) to test") }
+    if long == .none { onlyInFirstTier.insert("\(name)Tests") }
     return .testTarget(
         name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies,
         path: "Tests/\(layer)/\(name)Tests", exclude: files,
-        swiftSettings: optimized ? strict : unoptimized)
+        swiftSettings: long == .optimized ? strict : unoptimized)
 }
 
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -157,7 +178,7 @@ let core = layer(
         room("Rules"),
         room("Firewall", ["Primitives"]),
         room("Lake", ["Primitives", "WebWire"]),
-        room("Analytics", ["Lake", "Primitives", "WebWire"]),
+        room("Analytics", ["Lake", "Primitives", "WebWire"], settings: unoptimized),
         room("Law", ["Payments", "Primitives", "Rules"]),
         room("Sanctions", ["Primitives", "WebWire"]),
         room("CardText", ["Payments", "Primitives", "WebWire"]),
@@ -252,7 +273,8 @@ let server = layer(
             ]),
         room(
             "Dialects",
-            ["CDialects", "ConfigText", "ISO8583", "Payments", "Primitives", crypto]),
+            ["CDialects", "ConfigText", "ISO8583", "Payments", "Primitives", crypto],
+            settings: unoptimized),
         room(
             "Cluster",
             [
@@ -386,7 +408,7 @@ let server = layer(
                 "Payments",
                 "Primitives", "Records", "Requests", "Risk", "Rules", "Vault", "WebAssets",
                 "WebWire",
-            ]),
+            ], settings: unoptimized),
         room(
             "WebLink",
             [
@@ -452,7 +474,7 @@ let server = layer(
                 "Payments", "Primitives", "Records", "Recovery", "Renewal", "Requests",
                 "Resilience", "Risk", "Routing", "Settings", "Telemetry", "Topology", "Treasury",
                 "Vault", "WebWire",
-            ]),
+            ], settings: unoptimized),
     ])
 
 let simulation = layer(
@@ -465,7 +487,7 @@ let simulation = layer(
                 "BackOffice", "Clearing", "Dialects", "Environment", "ISO8583", "MAC", "Payments",
                 "Primitives", grdb, sqlite,
             ]),
-        room("Chaos", ["ConfigText", "Primitives"]),
+        room("Chaos", ["ConfigText", "Primitives"], settings: unoptimized),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),
         room("CoreSimulator", ["Linearizability", "Liveness", "Primitives", "Raft"]),
         .systemLibrary(
@@ -526,7 +548,7 @@ let commandLine = layer(
                 "Processors", "Records", "Remote", "Renewal", "Routing", "Settings", "StateStore",
                 "Telemetry", "Topology", "Transport", "Vault", "WebWire", argumentParser, logging,
                 nio, nioPosix, nioSSL,
-            ]),
+            ], settings: unoptimized),
         room(
             "Evidence",
             [
@@ -567,7 +589,7 @@ let commandLine = layer(
                 "PostQuantum", "Primitives", "Records", "Remote", "Renewal", "Resilience", "SMTP",
                 "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology", "Transport",
                 "Vault", "WebWire", "Webhooks", argumentParser, logging, lifecycle,
-            ]),
+            ], settings: unoptimized),
         room(
             "OperatorConsole",
             [
@@ -580,19 +602,26 @@ let commandLine = layer(
             "sunny",
             ["CommandKit", "Commands", "ConfigText", "Daemon", "OperatorConsole", argumentParser]),
         room(
+            "Bench",
+            [
+                "Admin", "Cluster", "CommandKit", "ConfigText", "Connectors", "CoreSimulator",
+                "Dialects", "Environment", "HSM", "ISO8583", "ISO8583Connector", "Ingress",
+                "Journal", "Keyring", "Lake", "MerchantConsole", "Node", "NodeTLS", "Payments",
+                "PeerWire", "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Remote",
+                "Settings", "Simulator", "StateStore", "Transport", "Vault", argumentParser, deque,
+                histogram, nio, nioHTTP1, nioPosix, nioSSL, nioTLS,
+            ]),
+        room(
             "Laboratory",
             [
                 "Admin", "CFaults", "Chaos", "Clearing", "Cluster", "CommandKit", "ConfigText",
-                "Connectors", "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM",
-                "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Lake",
-                "Linearizability", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments",
-                "PeerWire",
-                "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Records", "Remote",
-                "Settings", "Simulator", "StateStore", "Topology", "Transport", "Vault",
-                argumentParser, deque, heap, histogram, nio, nioHTTP1, nioPosix, nioSSL, nioTLS,
-            ]),
+                "CoreSimulator", "Dialects", "Environment", "Gateway", "ISO8583",
+                "Linearizability", "MerchantAPI", "Node", "Payments", "Primitives", "ProcessorHost",
+                "Records", "Simulator", "StateStore", "Topology", "Vault", argumentParser, heap,
+            ], settings: unoptimized),
         program(
-            "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
+            "sunny-lab",
+            ["Bench", "Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
     ])
 
 /// SwiftPM warns of a pinned package that no target uses. So one test target uses a product of
@@ -652,27 +681,28 @@ let package = Package(
         tests(of: "Primitives"),
         tests(
             of: "Payments", ["CAllocations", "Clearing", "Connectors", "Primitives", "Records"],
-            excluding: ["Golden"], optimized: true),
-        tests(of: "Liveness", ["Primitives", "ScriptKit"], optimized: true),
-        tests(of: "Gossip", ["Primitives", "ScriptKit"], optimized: true),
-        tests(of: "Linearizability", ["Primitives"]),
-        tests(of: "Topology", ["Primitives"]),
+            excluding: ["Golden"], long: .optimized),
+        tests(of: "Liveness", ["Primitives", "ScriptKit"], long: .optimized),
+        tests(of: "Gossip", ["Primitives", "ScriptKit"], long: .optimized),
+        tests(of: "Linearizability", ["Primitives"], long: .plain),
+        tests(of: "Topology", ["Primitives"], long: .plain),
         tests(of: "Renewal", ["Primitives", "ScriptKit"]),
         .target(
             name: "CAllocations", path: "Tests/CAllocations",
             linkerSettings: [.linkedLibrary("mimalloc")]),
         tests(
             of: "CoreSimulator", ["CAllocations", "Linearizability", "Primitives", "Raft"],
-            optimized: true),
+            long: .optimized),
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
-        tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
-        tests(of: "Resilience", ["Primitives"], optimized: true),
+        tests(of: "Raft", ["Primitives", "ScriptKit"], long: .optimized),
+        tests(of: "Resilience", ["Primitives"], long: .optimized),
         tests(
             of: "Billing",
             ["Connectors", "Moving", "Payments", "Primitives", "Records", "WebWire"]),
         tests(of: "Moving", ["Payments", "Primitives", "Records", "WebWire"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
-        tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
+        tests(
+            of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], long: .optimized),
         tests(of: "Lake", ["Environment", "Primitives", "Remote"]),
         tests(of: "Analytics", ["Lake", "Primitives", "WebWire"]),
         tests(of: "Paillier", ["Primitives"]),
@@ -685,8 +715,8 @@ let package = Package(
         tests(of: "Sanctions", ["Primitives", "Vault"]),
         tests(of: "CardText", ["Payments", "Primitives"]),
         tests(of: "Filings", ["Payments", "Primitives"]),
-        tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"]),
-        tests(of: "ISO8583", ["Dialects", "Primitives", "ScriptKit"], optimized: true),
+        tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"], long: .plain),
+        tests(of: "ISO8583", ["Dialects", "Primitives", "ScriptKit"], long: .optimized),
         .executableTarget(
             name: "CodecPipe", dependencies: ["Dialects", "ISO8583"], path: "Tests/CodecPipe",
             swiftSettings: strict),
@@ -695,9 +725,11 @@ let package = Package(
         tests(
             of: "NodeTLS", ["CAllocations", "Environment", "Primitives", "Renewal", "Transport"]),
         tests(of: "Signing", ["Environment", "NodeTLS", "Primitives", "Renewal", "Transport"]),
-        tests(of: "Journal", ["Environment", "Primitives"], optimized: true),
+        tests(of: "Journal", ["Environment", "Primitives"], long: .optimized),
         tests(of: "StateStore", ["Primitives", grdb]),
-        tests(of: "SQLiteDisk", ["Environment", "Primitives", "Simulator", "StateStore", grdb]),
+        tests(
+            of: "SQLiteDisk", ["Environment", "Primitives", "Simulator", "StateStore", grdb],
+            long: .plain),
         tests(of: "Cluster", ["Environment", "Primitives", "StateStore"]),
         tests(of: "Keyring", ["Primitives"]),
         tests(of: "Vault", ["Environment", "Keyring", "PostQuantum", "Primitives", crypto]),
@@ -721,7 +753,7 @@ let package = Package(
                 "Payments", "Primitives", "Queries", "Records", "Recovery", "Requests",
                 "Resilience", "Risk", "Rules", "Simulator", "StateStore", "StoredCards", "Topology",
                 "Treasury", "Vault",
-            ], excluding: ["Golden"]),
+            ], excluding: ["Golden"], long: .plain),
         tests(
             of: "MerchantAPI",
             [
@@ -746,7 +778,7 @@ let package = Package(
                 "Chaos", "Cluster", "Connectors", "Dialects", "EdgeWire", "Environment", "Gateway",
                 "ISO8583", "Journal", "Linearizability", "Links", "MerchantAPI", "Node", "Payments",
                 "PeerWire", "Primitives", "Raft", "Records", "StateStore", "Vault",
-            ], optimized: true),
+            ], long: .plain),
         tests(
             of: "Settings",
             [
@@ -793,6 +825,8 @@ let package = Package(
             ["Connectors", "Payments", "Primitives", "Processors", "WebWire"]),
         tests(
             of: "PixConnector", ["Connectors", "Payments", "Primitives", "Processors", "WebWire"]),
-        .testTarget(name: "TidyTests", dependencies: pinnedOnly, swiftSettings: strict),
+        .testTarget(name: "TidyTests", dependencies: pinnedOnly, swiftSettings: unoptimized),
     ]
 )
+
+if isLongTier { package.targets.removeAll { onlyInFirstTier.contains($0.name) } }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the parts of `make test` or `make test-long`, and says how long each took.
 
-    run.py BUILT --tier first|long  builds, and runs a tier; BUILT is the optimized build's folder
+    run.py BUILT --tier first|long --records FOLDER  builds into BUILT, and runs a tier
     run.py BUILT --only PATTERN     the Swift tests whose names match, as they are built
     run.py BUILT --profiles FOLDER  every test of a build with counters; FOLDER gets the counts
 
@@ -25,6 +25,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import weight
+
 ROOT = Path(__file__).resolve().parents[1]
 
 # Targets whose tests use sockets, other programs or the machine's clock.
@@ -45,6 +47,7 @@ TEST_ENDED = re.compile(
 )
 TEST_SKIPPED = re.compile(r"\S Test .+ skipped")
 RUN_ENDED = re.compile(r"\S Test run with (\d+) tests? ")
+SLOWEST_COUNT = 10
 
 
 @dataclass
@@ -157,18 +160,18 @@ class SwiftTests:
         return tally
 
     def print_times(self) -> None:
-        say("\nSeconds of the processor, for each target or suite that takes one:")
-        for suite, seconds in self.tally.suite_seconds.most_common():
-            if seconds >= 1:
-                say(f"{seconds:7.1f}  {suite}")
-        say(f"{self.tally.suite_seconds.total():7.1f}  in all")
         say("\nThe slowest Swift tests, in seconds of the processor:")
-        for seconds, name in sorted(self.tally.processor_seconds, reverse=True)[:10]:
+        for seconds, name in sorted(self.tally.processor_seconds, reverse=True)[:SLOWEST_COUNT]:
             say(f"{seconds:7.1f}  {name}")
 
     def record(self, folder: Path) -> None:
         for kind, names in (("listed", self.listed), ("ran", self.tally.ran)):
             (folder / f"swift.{kind}").write_text("".join(f"{name}\n" for name in names))
+        suites = self.tally.suite_seconds.items()
+        seconds = {(folder.name, "processor", suite): it for suite, it in suites}
+        (folder / "swift.weight").write_text(weight.lines(seconds))
+        tests = sorted(self.tally.processor_seconds, reverse=True)
+        (folder / "swift.tests").write_text("".join(f"{it:.1f} {name}\n" for it, name in tests))
 
     def summary(self) -> str:
         counts = self.tally.outcomes
@@ -216,54 +219,76 @@ class Parts:
             return all(list(pool.map(timed, parts)))
 
 
-def build(tier: str, parts: Parts) -> bool:
-    # Downloads and the build's first steps each leave a core idle.
-    beside = (
-        {"the tests' tools, lint and WebAssembly": make("test-setup", "lint", "wasm")}
-        if tier == "first"
-        else {"the long tests' tools": make("test-long-setup")}
-    )
-    return parts.run({"set-up": make("build-setup")}) and parts.run(
-        {"build": make("build-tests"), **beside}
-    )
+class Tier:
+    """The programs and Swift tests of one build, and the folder of what they have run."""
+
+    def __init__(self, built: Path, name: str | None = None, records: Path | None = None) -> None:
+        """Without a name, every test runs."""
+        self.built, self.name, self.records, self.parts = built, name, records, Parts()
+        self.tests: SwiftTests | None = None
+
+    def clients(self, target: str = "test-clients") -> Callable[[], bool]:
+        options = [f"--tier={self.name}"] if self.name and target == "test-clients" else []
+        options += [f"--records={self.records}"] if self.records else []
+        return make(target, f"BINARY={self.built / 'sunny'}", f"ARGS={shlex.join(options)}")
+
+    def swift(self, real_time: bool) -> bool:
+        self.tests = self.tests or SwiftTests(self.built, tier=self.name)
+        return self.tests.run(real_time)
+
+    def run_first(self) -> bool:
+        """The client tests wait for timers about half of their time. Other work fills that."""
+
+        def build_and_run() -> bool:
+            return make("build-quick-tests")() and self.swift(real_time=False)
+
+        tools = {"the tests' tools, lint and WebAssembly": make("test-setup", "lint", "wasm")}
+        if not self.build({"build": make("build-quick"), **tools}):
+            return False
+        passed = self.parts.run(
+            {"client tests": self.clients(), "Swift tests: build, and virtual time": build_and_run}
+        )
+        return self.tests is not None and self.run_real_time() and passed
+
+    def run_long(self) -> bool:
+        tools = {"the long tests' tools": make("test-long-setup")}
+        if not self.build({"build": make("build-long-tests"), **tools}):
+            return False
+        assert self.records
+        sizes = weight.optimized_code(self.built).items()
+        code = {("long", "code", module): size for module, size in sizes}
+        (self.records / "code.weight").write_text(weight.lines(code))
+        return self.run_built({"client tests in virtual time": self.clients("test-virtual")})
+
+    def build(self, parts: dict[str, Callable[[], bool]]) -> bool:
+        # Downloads and the build's first steps each leave a core idle.
+        return self.parts.run({"set-up": make("build-setup")}) and self.parts.run(parts)
+
+    def run_real_time(self) -> bool:
+        return self.parts.run({"Swift tests in real time": lambda: self.swift(real_time=True)})
+
+    def run_built(self, beside: dict[str, Callable[[], bool]]) -> bool:
+        virtual = {"Swift tests in virtual time": lambda: self.swift(real_time=False)}
+        passed = self.run_real_time()
+        return self.parts.run({"client tests": self.clients(), **virtual, **beside}) and passed
+
+    def report(self) -> None:
+        if self.tests:
+            self.tests.print_times()
+            if self.records:
+                self.tests.record(self.records)
+                say(weight.report(self.records))
+            say(self.tests.summary())
+        self.parts.print_times()
 
 
-def run_tests(built: Path, tier: str | None, parts: Parts) -> bool:
-    """Without a tier, every test runs."""
-    tests, binary = SwiftTests(built, tier=tier), f"BINARY={built / 'sunny'}"
-    options, virtual = "", {}
-    if tier:
-        records = records_of(built, tier)
-        records.mkdir(parents=True)
-        recorded = f"--records={shlex.quote(str(records))}"
-        options = f"--tier={tier} {recorded}"
-    if tier == "long":
-        virtual = {"client tests in virtual time": make("test-virtual", binary, f"ARGS={recorded}")}
-    passed = parts.run({"Swift tests in real time": lambda: tests.run(real_time=True)})
-    passed &= parts.run(
-        {
-            "client tests": make("test-clients", binary, f"ARGS={options}"),
-            "Swift tests in virtual time": lambda: tests.run(real_time=False),
-            **virtual,
-        }
-    )
-    if tier:
-        tests.record(records)
-    tests.print_times()
-    say(tests.summary())
-    return passed
-
-
-def records_of(built: Path, tier: str) -> Path:
-    """The folder in which tiers.py finds what a tier has run."""
-    return built.parent / "tiers" / tier
-
-
-def run_tier(built: Path, tier: str) -> bool:
-    shutil.rmtree(records_of(built, tier), ignore_errors=True)
-    parts = Parts()
-    passed = build(tier, parts) and run_tests(built, tier, parts)
-    parts.print_times()
+def run_tier(built: Path, name: str, records: Path) -> bool:
+    """tiers.py and weight.py read the tier's folder in `records`."""
+    tier = Tier(built, name, records / name)
+    shutil.rmtree(records / name, ignore_errors=True)
+    (records / name).mkdir(parents=True)
+    passed = tier.run_first() if name == "first" else tier.run_long()
+    tier.report()
     return passed
 
 
@@ -273,9 +298,11 @@ def run_counted(built: Path, profiles: Path) -> bool:
     # On a disk, a process would wait whenever a page of its counters is written back.
     with tempfile.TemporaryDirectory(prefix="sunny-profiles-", dir="/dev/shm") as folder:
         os.environ["LLVM_PROFILE_FILE"] = f"{folder}/%2m%c.profraw"
+        tier = Tier(built)
         try:
-            return run_tests(built, None, Parts())
+            return tier.run_built({})
         finally:
+            tier.report()
             shutil.copytree(folder, profiles)
 
 
@@ -295,6 +322,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="Runs the parts of make test.")
     parser.add_argument("built", type=Path, help="the folder of programs and tests")
     parser.add_argument("--tier", choices=["first", "long"], default="first")
+    parser.add_argument("--records", metavar="FOLDER", type=Path, help="gets what a tier has run")
     parser.add_argument("--only", metavar="PATTERN", help="only the Swift tests that match")
     parser.add_argument("--profiles", metavar="FOLDER", type=Path, help="replaced by the counts")
     options = parser.parse_args()
@@ -302,7 +330,7 @@ def main() -> int:
         return 0 if run_counted(options.built, options.profiles) else 1
     if options.only is not None:
         return 0 if run_only(options.built, options.only) else 1
-    return 0 if run_tier(options.built, options.tier) else 1
+    return 0 if run_tier(options.built, options.tier, options.records) else 1
 
 
 if __name__ == "__main__":

@@ -73,7 +73,7 @@ def has_memory_folder() -> bool:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["first", "long", "virtual"], help="see support/tiers.py")
-    parser.addoption("--records", type=Path, help="a folder for the names of the tests")
+    parser.addoption("--records", type=Path, help="a folder for the tests' names and times")
 
 
 def with_part(argument: str) -> str:
@@ -86,7 +86,7 @@ def with_part(argument: str) -> str:
 def pytest_configure(config: pytest.Config) -> None:
     config.args = [with_part(it) for it in config.args]
     config.pluginmanager.register(Tier(config))
-    config.pluginmanager.register(ProcessorTime())
+    config.pluginmanager.register(ProcessorTime(config))
     # By default the collector walks the SDKs' million objects too often.
     gc.set_threshold(10_000)
     if "TMPDIR" not in os.environ and has_memory_folder():

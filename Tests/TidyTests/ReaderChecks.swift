@@ -2,7 +2,7 @@
 enum ReaderChecks {
     /// These read files of the kernel or of Sunny itself, or decode only other bytes than a file's.
     private static let ownFiles = [
-        "Laboratory/Bench/", "Laboratory/Chaos/", "DemoFolder.swift", "DemoLauncher.swift",
+        "CLI/Bench/", "Laboratory/Chaos/", "DemoFolder.swift", "DemoLauncher.swift",
         "DemoProcess.swift", "DemoStartCommand.swift", "EdgeProcess.swift", "ProcessMetrics.swift",
         "ChaosRuns.swift", "DuckDB.swift", "OrderFolder.swift", "PacksCommand.swift",
         "MaxMindAtlas.swift", "HardwareKeyVault.swift",

@@ -13,7 +13,7 @@ final class LocalServer: Sendable {
 
     /// - Parameter port: nil for a free one.
     init(host: String = "127.0.0.1", port: UInt16? = nil) throws(CommandFailure) {
-        let port = if let port { port } else { try Self.freePort() }
+        let port = if let port { port } else { try LocalSocket.freePort() }
         address = SocketAddress(host: host, port: port)
         guard let listener = LocalSocket.openListener(at: address) else {
             throw CommandFailure(
@@ -24,13 +24,6 @@ final class LocalServer: Sendable {
     }
 
     deinit { Glibc.close(listener) }
-
-    static func freePort() throws(CommandFailure) -> UInt16 {
-        if let port = LocalSocket.freePorts(1)?.first { return port }
-        throw CommandFailure(
-            .unavailable, "there are no free ports", at: "127.0.0.1",
-            remedy: "stop some of the servers on this machine")
-    }
 
     /// - Parameter serve: gets a connection, which is closed after it, and its caller's host.
     func start(_ serve: @escaping @Sendable (Int32, String) -> Void) {

@@ -142,6 +142,7 @@ def test_cesop_is_valid_adds_up_and_is_corrected(
         assert texts(new, f"Corr{name}RefId") == texts(old, f"{name}RefId")
 
 
+@pytest.mark.long
 def test_a_long_report_is_split_and_has_each_payment_once(
     provider: Provider, schema: etree.XMLSchema, tmp_path: Path
 ) -> None:

@@ -65,6 +65,7 @@ def sell_to_one_buyer(shop: Merchant) -> tuple[stripe.Customer, stripe.checkout.
     return customer, session
 
 
+@pytest.mark.long
 def test_the_index_finds_a_buyer_among_many_and_forgets_her(shop: Merchant) -> None:
     operate(shop.demo, "merchants", "update", shop.id, "--key-requests", 60_000)
     v1, payments = shop.v1, shop.v1.payment_intents

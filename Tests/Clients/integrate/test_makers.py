@@ -266,6 +266,7 @@ def test_every_end_of_a_grant_ends_its_objects_for_good(team: Team, way: str) ->
     assert [it["data"]["object"]["id"] for it in revoked] == [till.id]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("way", ["disconnect", "close"])
 def test_the_largest_endpoints_do_not_stop_their_own_end(team: Team, way: str) -> None:
     app = team.connect()

@@ -125,6 +125,7 @@ def test_a_months_report_adds_up_to_its_payouts(shop: Merchant) -> None:
     assert sums(one, "currency") == {"usd": last.amount}
 
 
+@pytest.mark.long
 def test_every_transaction_is_in_one_report_once(shop: Merchant) -> None:
     activity, payouts = report(shop, ACTIVITY), report(shop, "payouts.itemized.3")
     assert sorted(

@@ -113,6 +113,7 @@ def test_charges_are_found_by_how_much_is_refunded(demo: Demo) -> None:
         ids(v1.charges, "disputed:'yes'")
 
 
+@pytest.mark.long
 def test_rare_filters_find_their_objects_from_both_ends(demo: Demo) -> None:
     """Each list is longer than one reading, so that its index is made and used."""
     shop = Merchant(demo)

@@ -14,7 +14,10 @@ from support.demo import Demo, binary, run
 from support.waiting import eventually
 
 COMMANDS = ["simulate", "chaos", "bench"]
-MODULES = ["Laboratory", "Simulator", "CoreSimulator", "SQLiteDisk", "Linearizability", "Histogram"]
+MODULES = [
+    *("Laboratory", "Bench", "Simulator", "CoreSimulator", "SQLiteDisk", "Linearizability"),
+    "Histogram",
+]
 # A Swift name begins with its module and that one's length. The last two are of the C targets.
 PREFIXES = [f"$s{len(name)}{name}" for name in MODULES] + ["CSwiftRedirect", "sunny_fault_library"]
 
@@ -37,6 +40,7 @@ def test_both_programs_list_the_same_commands() -> None:
     assert set(COMMANDS) < set(re.findall(r"^  ([a-z]+) ", told, re.MULTILINE))
 
 
+@pytest.mark.long
 def test_help_and_completions_reach_into_the_laboratory() -> None:
     assert "USAGE: sunny chaos <subcommand>" in run("help", "chaos").stdout
     assert "--backend" in run("chaos", "run", "--help").stdout
@@ -69,6 +73,7 @@ def test_many_seeds_hand_their_flags_to_each_process() -> None:
             os.killpg(player.pid, signal.SIGKILL)
 
 
+@pytest.mark.long
 def test_the_chaos_command_that_a_demo_prints_gives_a_verdict(demo: Demo) -> None:
     told = run("demo", "hints", "--dir", demo.folder).stdout
     [command] = [line.split() for line in told.splitlines() if " chaos run " in line]
@@ -103,6 +108,7 @@ def test_a_missing_laboratory_is_named(alone: Path, command: str) -> None:
     assert (error["exit_code"], error["place"]) == (69, f"{alone}-lab")
 
 
+@pytest.mark.long
 def test_a_laboratory_of_another_build_is_refused(alone: Path) -> None:
     """Like a released one, this laboratory checks nothing itself."""
     own, lab = run("--version").stdout, alone.with_name("sunny-lab")
@@ -122,6 +128,7 @@ def test_a_laboratory_of_another_build_is_refused(alone: Path) -> None:
         lab.unlink()
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("alone")
 def test_a_demo_and_the_completions_need_no_laboratory(tmp_path: Path) -> None:
     assert "--config" in run("--generate-completion-script", "bash").stdout

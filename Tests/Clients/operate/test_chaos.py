@@ -19,6 +19,7 @@ def test_every_scenario_passes_in_virtual_time() -> None:
     assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
 
 
+@pytest.mark.long
 def test_a_printed_random_scenario_is_the_same_run(tmp_path: Path) -> None:
     path = tmp_path / "mine.yaml"
     path.write_text(run("chaos", "random", "--seed", 7, "--print").stdout)
@@ -110,6 +111,7 @@ def test_a_second_acquirer_is_refused_with_real_processes() -> None:
     assert "a second acquirer is not possible here" in done.stderr
 
 
+@pytest.mark.long
 def test_a_simulated_seed_says_which_faults_met_which_phases():
     done = run(
         *["simulate", "gateway", "--nodes", "3", "--seed", "1", "--phases", "--output", "json"]

@@ -41,6 +41,7 @@ def scenario(folder: Path, files: str, rest: str = "") -> Path:
     return path
 
 
+@pytest.mark.long
 def test_the_files_give_nodes_placements_links_and_routes(folder: Path) -> None:
     steps = "recovery: 1min\nsteps: [{fault: acquirer-declining, link: first, at: 1ms, for: 19s}]"
     [verdict] = play(scenario(folder, NODES, steps))

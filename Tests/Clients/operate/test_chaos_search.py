@@ -35,6 +35,7 @@ def test_mixed_seeds_keep_every_promise(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.long
 def test_a_failure_shrinks_to_a_file_that_fails_alike(tmp_path: Path) -> None:
     path, small = tmp_path / "mine.yaml", tmp_path / "small.yaml"
     # The clients repeat the requests that the kill cuts off, wrongly with new keys.

@@ -473,6 +473,7 @@ def test_a_token_or_key_expands_only_within_its_scope(world: World) -> None:
     assert victim.v1.charges.retrieve(world.ids["charges"]).amount_refunded == 0
 
 
+@pytest.mark.long
 def test_a_key_with_one_permission_sees_no_other_resource(world: World) -> None:
     with hook_server() as hooks:
         # The keys that write change and delete its objects.

@@ -31,6 +31,7 @@ def replay(path: Path) -> dict[str, Any]:
     return json.loads(done.stdout)
 
 
+@pytest.mark.long
 def test_a_replay_finds_fraud_however_the_file_was_saved(payments, tmp_path):
     expected = replay(payments)
     assert expected["mean"]["auc"] > 0.75 and expected["mean"]["card_precision_at_100"] > 0

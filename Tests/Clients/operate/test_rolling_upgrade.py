@@ -54,6 +54,7 @@ def upgrade(install):
     ]
 
 
+@pytest.mark.long
 def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, tmp_path):
     # Without this floor under the usual p99, a pause of a busy machine could count as harm.
     demo.control("delay all 10")

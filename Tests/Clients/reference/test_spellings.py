@@ -100,6 +100,7 @@ def check_released_option(path: str, word: str, present: dict[str, dict[str, Any
         assert f"{name} means {new} {value}, which disagrees" in said, (path, name)
 
 
+@pytest.mark.long
 def test_the_released_command_line_is_still_accepted(commands: Commands) -> None:
     lines = (CLIENTS / "released/commands.txt").read_text().splitlines()[2:]
     assert len(lines) > 200

@@ -420,6 +420,7 @@ def balance_the_books(shop: Shop, hooks: HookServer, secret: str) -> None:
     eventually(lambda: {event.id for event in hooks.events(secret)} == ids, within=60)
 
 
+@pytest.mark.long
 def test_paging_shows_each_object_once_while_others_are_added(cluster: Cluster) -> None:
     shop = Shop(cluster)
     first, second, third = (shop.client_at(name) for name in cluster.names)

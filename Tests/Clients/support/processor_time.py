@@ -1,4 +1,4 @@
-"""A plugin that prints the processor time of each file of tests, with all that the tests start."""
+"""A plugin that records the processor time of each test, with all that the tests start."""
 
 import ctypes
 import os
@@ -6,6 +6,7 @@ import platform
 import struct
 from collections import Counter
 from collections.abc import Generator
+from pathlib import Path
 
 import pytest
 
@@ -38,10 +39,13 @@ class ProcessorClock:
 class ProcessorTime:
     """A shared cluster counts for the test that runs while it works."""
 
-    def __init__(self) -> None:
+    def __init__(self, config: pytest.Config) -> None:
         self.clock = ProcessorClock()
-        self.tests: Counter[str] = Counter()
-        self.waited: Counter[str] = Counter()
+        self.records: Path | None = config.getoption("records")
+        self.tier: str | None = config.getoption("tier")
+        # By the test, and by its set-up, call and tear-down.
+        self.spent: Counter[tuple[str, str]] = Counter()
+        self.waited: Counter[tuple[str, str]] = Counter()
 
     def pytest_collection_finish(self) -> None:
         self.clock.lap()
@@ -53,18 +57,26 @@ class ProcessorTime:
         return report
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        self.tests[report.nodeid] += getattr(report, "processor_seconds", 0)
-        self.waited[report.nodeid.partition("::")[0]] += report.duration
+        self.spent[report.nodeid, report.when] += getattr(report, "processor_seconds", 0)
+        self.waited[report.nodeid, report.when] += report.duration
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
+        terminalreporter.write_line("\nThe slowest client tests, in seconds of the processor:")
+        for (test, phase), seconds in self.spent.most_common(SLOWEST_TEST_COUNT):
+            terminalreporter.write_line(f"{seconds:7.1f}  {test} ({phase})")
+        if self.records:
+            self.record(self.records)
+
+    def record(self, folder: Path) -> None:
+        """Writes the seconds of each file for Tests/weight.py, and those of each test."""
         files: Counter[str] = Counter()
-        for test, seconds in self.tests.items():
-            files[test.partition("::")[0]] += seconds
-        write = terminalreporter.write_line
-        write("\nSeconds of each file, of the processor and on the clock:")
-        for file, seconds in files.most_common():
-            write(f"{seconds:7.1f} {self.waited[file]:7.1f}  {file}")
-        write(f"{files.total():7.1f} {self.waited.total():7.1f}  in all")
-        write("\nThe slowest tests, in seconds of the processor:")
-        for test, seconds in self.tests.most_common(SLOWEST_TEST_COUNT):
-            write(f"{seconds:7.1f}  {test}")
+        for kind, counted in (("processor", self.spent), ("clock", self.waited)):
+            for (test, _), seconds in counted.items():
+                files[f"{folder.name} {kind} {test.partition('::')[0]}"] += seconds
+        lines = (f"{seconds:.1f} {key}\n" for key, seconds in files.items())
+        (folder / f"clients-{self.tier}.weight").write_text("".join(lines))
+        lines = (
+            f"{seconds:.2f} {self.waited[test, phase]:.2f} {phase} {test}\n"
+            for (test, phase), seconds in self.spent.most_common()
+        )
+        (folder / f"clients-{self.tier}.tests").write_text("".join(lines))

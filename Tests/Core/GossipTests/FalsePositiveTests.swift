@@ -138,7 +138,9 @@ import Testing
     }
 
     /// Large enough to tell the options apart by their false deaths.
-    @Test("128 members, 10 % with a starved loop: allowing for the lag alone does as much")
+    @Test(
+        "128 members, 10 % with a starved loop: allowing for the lag alone does as much",
+        .tags(.long))
     func starvedLoop() {
         let setting = Setting(
             memberCount: 128, kind: .loop, before: .seconds(60), between: .seconds(5),

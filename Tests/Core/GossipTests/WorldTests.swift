@@ -10,7 +10,7 @@ import Testing
         return "\(tenths / 10).\(tenths % 10) s"
     }
 
-    @Test("1,000 members: a join and a leave are known within ten rounds of gossip")
+    @Test("1,000 members: a join and a leave are known within ten rounds of gossip", .tags(.long))
     func thousand() throws {
         var world = World(seed: 1)
         for _ in 0..<1_000 { world.add() }
@@ -53,7 +53,9 @@ import Testing
         #expect(try #require(healed) <= .seconds(30))
     }
 
-    @Test("200 members: the halves of a partition find each other dead, and agree when it ends")
+    @Test(
+        "200 members: the halves of a partition find each other dead, and agree when it ends",
+        .tags(.long))
     func partition() throws {
         var world = World(seed: 3)
         for _ in 0..<200 { world.add() }
@@ -99,7 +101,7 @@ import Testing
     }
 
     /// Of two regions, neither sees the other alive, so neither has a region to bridge to.
-    @Test("a region that was cut off comes back", arguments: [2, 3])
+    @Test("a region that was cut off comes back", .tags(.long), arguments: [2, 3])
     func lostRegion(regionCount: Int) throws {
         var world = World(seed: 5)
         for node in 0..<30 { world.add(region: "r\(node % regionCount)") }
@@ -118,7 +120,7 @@ import Testing
         #expect(try #require(healed) <= .seconds(30))
     }
 
-    @Test("the same seed runs the same way, another one does not")
+    @Test("the same seed runs the same way, another one does not", .tags(.long))
     func determinism() {
         func trace(_ seed: UInt64) -> UInt64 {
             var world = World(seed: seed)

@@ -3,12 +3,14 @@ import Primitives
 import Testing
 
 struct CodecTests {
-    @Test("Ten thousand random messages of the link's specification survive encoding and decoding")
+    @Test(
+        "Ten thousand random messages of the link's specification survive encoding and decoding",
+        .tags(.long))
     func roundTripSunny1987() throws {
         try roundTrip(.sunny1987, count: 10_000, seed: 8583)
     }
 
-    @Test("Random messages in packed digits and binary survive encoding and decoding")
+    @Test("Random messages in packed digits and binary survive encoding and decoding", .tags(.long))
     func roundTripPacked() throws {
         try roundTrip(.packed, count: 5_000, seed: 1987)
         try roundTrip(.packed1987, count: 5_000, seed: 1988)

@@ -59,6 +59,7 @@ struct FramingTests {
 
     @Test(
         "A stream gives the same frames byte by byte, in random pieces and all at once",
+        .tags(.long),
         arguments: styles)
     func pieces(style: FrameFormat.LengthStyle) throws {
         let format = FrameFormat(style)

@@ -11,7 +11,8 @@ import Testing
         ProcessInfo.processInfo.environment["SUNNY_FUZZ_COUNT"].flatMap { Int($0) } ?? 100_000
 
     @Test(
-        "mutated messages are refused, or written as they were read", arguments: ["hex", "packed"])
+        "mutated messages are refused, or written as they were read", .tags(.long),
+        arguments: ["hex", "packed"])
     func messages(form: String) throws {
         let specification: MessageSpecification = form == "packed" ? .packed1987 : .sunny1987
         var random = SeededRandom(seed: 8583)

@@ -219,7 +219,7 @@ struct CheckerTests {
         #expect(violation.key == "b")
     }
 
-    @Test("Atomic registers are linearizable, and the work grows with their length")
+    @Test("Atomic registers are linearizable, and the work grows with their length", .tags(.long))
     func atomic() {
         // At least twice the need of the worst of these seeds.
         let bounds: [(unknownPercent: UInt64, seeds: Range<UInt64>, steps: Int)] = [
@@ -298,7 +298,9 @@ struct CheckerTests {
         #expect(counts.allSatisfy { $0 > 2000 }, "\(counts)")
     }
 
-    @Test("Small histories of an atomic register with one answer changed, against every order")
+    @Test(
+        "Small histories of an atomic register with one answer changed, against every order",
+        .tags(.long))
     func planted() {
         var histories = RandomHistories(seed: 8)
         var counts = [0, 0]

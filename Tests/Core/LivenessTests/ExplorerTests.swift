@@ -5,12 +5,14 @@ import Testing
 @Suite(.serialized) struct ExplorerTests {
     private static let isModel = ProcessInfo.processInfo.environment["SUNNY_MODEL"] == "1"
 
-    @Test("Within small bounds no lease outlives its promise: one asks, the other supports")
+    @Test(
+        "Within small bounds no lease outlives its promise: one asks, the other supports",
+        .tags(.long))
     func oneAsks() {
         for bounds in ExploredPair.Bounds.oneAsks { explore(bounds) }
     }
 
-    @Test("Within small bounds no lease outlives its promise: both ask")
+    @Test("Within small bounds no lease outlives its promise: both ask", .tags(.long))
     func bothAsk() {
         for bounds in ExploredPair.Bounds.bothAsk { explore(bounds) }
     }

@@ -3,7 +3,9 @@ import Primitives
 import Testing
 
 @Suite(.serialized) struct WorldTests {
-    @Test("In 500 seeded worlds no lease outlives its promise, and calm makes all whole")
+    @Test(
+        "In 500 seeded worlds no lease outlives its promise, and calm makes all whole", .tags(.long)
+    )
     func seeds() {
         var stepCount = 0
         var leaseCount = 0
@@ -66,7 +68,7 @@ import Testing
     }
 
     @Test(
-        "A node whose clock is beyond the bound is not trusted, and trusts no other",
+        "A node whose clock is beyond the bound is not trusted, and trusts no other", .tags(.long),
         arguments: [-100_000, -15_500, 15_500, 100_000] as [Int64])
     func stranger(rate: Int64) {
         for seed in UInt64(1)...10 {

@@ -57,7 +57,7 @@ import Vault
         #expect(try table["999999"] == "BE unknown -")
     }
 
-    @Test("a look-up allocates nothing", .enabled(if: CAllocationsAreOptimized()))
+    @Test("a look-up allocates nothing", .tags(.long), .enabled(if: CAllocationsAreOptimized()))
     func allocations() throws {
         let table = try pack("bin,country,product\n412345,DE,A product with a long name\n").table
         let number = try CardNumber(beginning: "412345")

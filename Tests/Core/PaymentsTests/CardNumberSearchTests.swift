@@ -145,7 +145,8 @@ struct CardNumberSearchTests {
     }
 
     @Test(
-        "ordinary texts are searched without allocations", .enabled(if: CAllocationsAreOptimized()))
+        "ordinary texts are searched without allocations", .tags(.long),
+        .enabled(if: CAllocationsAreOptimized()))
     func allocations() {
         let texts = [
             "9340f32c-76ab-4294-9820-130511541826", "2023-11-14T22:13:20.123Z, 1700000000123456",
@@ -185,7 +186,7 @@ struct CardNumberSearchTests {
         }
     }
 
-    @Test("no bytes make the search trap")
+    @Test("no bytes make the search trap", .tags(.long))
     func randomText() {
         var random = SeededRandom(seed: 20_261_219)
         let parts = [

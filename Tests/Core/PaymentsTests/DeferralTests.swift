@@ -39,7 +39,7 @@ extension ConfirmationContext {
             ["defer": .deferring(), "end": .deferral(.end(.restored)), "send": .sendDeferred]),
     ]
 
-    @Test("every order of deferrals, answers and reversals keeps the invariants")
+    @Test("every order of deferrals, answers and reversals keeps the invariants", .tags(.long))
     func explored() {
         var explorer = Explorer(
             ExplorerBounds(attemptCountMax: 2, reversalCountMax: 2, amounts: [], defers: true))

@@ -33,6 +33,7 @@ struct EvolveCostTests {
 
     @Test(
         "allocates only for new parts while a payment is paid, captured and paid back",
+        .tags(.long),
         .enabled(if: CAllocationsAreOptimized()))
     func allocations() {
         // A process allocates more at its first use of this code, so each walk runs twice.

@@ -16,7 +16,7 @@ struct ExplorerTests {
         #expect(explorer.stateCount > 250)
     }
 
-    @Test("attempts, unknown outcomes, late approvals and challenges")
+    @Test("attempts, unknown outcomes, late approvals and challenges", .tags(.long))
     func attempts() {
         explore(
             "attempts",
@@ -25,7 +25,7 @@ struct ExplorerTests {
                 refundCountMax: Self.isLarge ? 1 : 0), statuses: 7)
     }
 
-    @Test("challenges after which the merchant confirms again")
+    @Test("challenges after which the merchant confirms again", .tags(.long))
     func manualConfirmation() {
         explore(
             "manual confirmation",
@@ -33,7 +33,7 @@ struct ExplorerTests {
             statuses: 7)
     }
 
-    @Test("holds that are raised, captured in parts and above, and given back")
+    @Test("holds that are raised, captured in parts and above, and given back", .tags(.long))
     func holds() {
         explore(
             "holds",
@@ -43,7 +43,7 @@ struct ExplorerTests {
             statuses: 6)
     }
 
-    @Test("refunds, with answers now, later and in any order")
+    @Test("refunds, with answers now, later and in any order", .tags(.long))
     func refunds() {
         explore("refunds", ExplorerBounds(refundCountMax: 2), statuses: 6)
         explore(
@@ -52,7 +52,7 @@ struct ExplorerTests {
             statuses: 6)
     }
 
-    @Test("changes of terms and metadata at any time")
+    @Test("changes of terms and metadata at any time", .tags(.long))
     func updates() {
         explore(
             "updates", ExplorerBounds(refundCountMax: 1, updates: true, amounts: [1]), statuses: 6)

@@ -122,7 +122,8 @@ struct OrderNumberTests {
         return (0..<10_000).count { _ in CardNumber.isEvident(in: kind.make(&random), named: name) }
     }
 
-    @Test("of ordinary numbers under one in ten thousand is refused", arguments: kinds)
+    @Test(
+        "of ordinary numbers under one in ten thousand is refused", .tags(.long), arguments: kinds)
     func refusals(_ kind: Kind) {
         #expect(refusedCount(kind) == 0)
     }
@@ -148,7 +149,7 @@ struct OrderNumberTests {
     }
 
     @Test(
-        "so it is with texts that have several numbers, or a word like a card's",
+        "so it is with texts that have several numbers, or a word like a card's", .tags(.long),
         arguments: [
             "######-%s", "#####_%s", "###-%s###", "gift-card:######:%s", "####-%t", "%t-####",
             "########-%Y%m%d", "######## ########", "#####/#####/######", "####,####,####,####",
@@ -165,13 +166,15 @@ struct OrderNumberTests {
         #expect(refusedCount(Kind(testDescription: form) { Self.filled(form, &$0) }) == 0)
     }
 
-    @Test("any digits are taken in a field that is called after an order", arguments: 12...19)
+    @Test(
+        "any digits are taken in a field that is called after an order", .tags(.long),
+        arguments: 12...19)
     func named(count: Int) {
         let kind = Kind(testDescription: "\(count) digits") { Self.digits(count, &$0) }
         #expect(refusedCount(kind, named: "order_id") == 0)
     }
 
-    @Test("cards of every brand are caught as people type them")
+    @Test("cards of every brand are caught as people type them", .tags(.long))
     func cards() {
         var random = SeededRandom(seed: 7)
         let beginnings = ["4", "51", "55", "2221", "2720", "6011", "65", "3528", "62"]

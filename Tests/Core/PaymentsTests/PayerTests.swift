@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test(
-        "no order of credits, notices and changes of leader loses money",
+        "no order of credits, notices and changes of leader loses money", .tags(.long),
         arguments: PayerExplorer.World.allCases)
     func explored(world: PayerExplorer.World) {
         let explorer = PayerExplorer(world)

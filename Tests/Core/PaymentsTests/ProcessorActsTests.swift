@@ -18,7 +18,7 @@ import Testing
     }
 
     @Test(
-        "no order of answers, notices and lines loses or doubles a refund",
+        "no order of answers, notices and lines loses or doubles a refund", .tags(.long),
         arguments: [true, false])
     func explored(hasReferences: Bool) {
         var explorer = ActsExplorer(hasReferences: hasReferences)

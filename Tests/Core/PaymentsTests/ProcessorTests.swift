@@ -54,7 +54,7 @@ import Testing
     { .approved(facts, amount: amount, currency: currency, .init()) }
 
     @Test(
-        "no order of answers, notices and losses charges twice or leaves a hold",
+        "no order of answers, notices and losses charges twice or leaves a hold", .tags(.long),
         arguments: [true, false], [CaptureMethod.automatic, .manual])
     func explored(prepares: Bool, capture: CaptureMethod) {
         var explorer = ProcessorExplorer(prepares: prepares, capture: capture)

@@ -8,7 +8,7 @@ struct ReferenceTests {
     private static let stepCount = 100_000
     private static let stepsOfPayment = 80
 
-    @Test("agrees with the reference model at every step")
+    @Test("agrees with the reference model at every step", .tags(.long))
     func walk() {
         var random = SeededRandom(seed: 4)
         var steps = 0

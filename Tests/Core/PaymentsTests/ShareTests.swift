@@ -74,7 +74,9 @@ struct ShareTests {
         #expect(try Payment(encoded: walk.payment.encoded) == walk.payment)
     }
 
-    @Test("is right after every order of captures, refunds, their returns and three disputes")
+    @Test(
+        "is right after every order of captures, refunds, their returns and three disputes",
+        .tags(.long))
     func everyOrder() {
         let (stateCount, faults) = Self.explore(in: .eighth)
         print("shares: \(stateCount) states")

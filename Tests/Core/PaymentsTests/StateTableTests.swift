@@ -52,7 +52,7 @@ struct StateTableTests {
         }
     }
 
-    @Test("has a row for whatever happens, and no row for what does not")
+    @Test("has a row for whatever happens, and no row for what does not", .tags(.long))
     func agrees() throws {
         let rows = try Self.rows()
         #expect(rows.count > 30)

@@ -6,27 +6,30 @@ import Testing
     private static let isLarge = ["1", "large"].contains(
         ProcessInfo.processInfo.environment["SUNNY_MODEL"])
 
-    @Test("Within small bounds no order of events elects two leaders or loses an entry")
+    @Test(
+        "Within small bounds no order of events elects two leaders or loses an entry", .tags(.long))
     func elections() throws {
         for bounds in ModelBounds.elections { try explore(bounds) }
     }
 
-    @Test("Within small bounds no change of members makes two quorums that do not meet")
+    @Test(
+        "Within small bounds no change of members makes two quorums that do not meet", .tags(.long))
     func changes() throws {
         for bounds in ModelBounds.changes { try explore(bounds) }
     }
 
-    @Test("Within small bounds no lease outlives its leader")
+    @Test("Within small bounds no lease outlives its leader", .tags(.long))
     func leases() throws {
         for bounds in ModelBounds.leases { try explore(bounds) }
     }
 
-    @Test("Within small bounds no read, a leader's or a follower's, misses a commit")
+    @Test("Within small bounds no read, a leader's or a follower's, misses a commit", .tags(.long))
     func reads() throws {
         for bounds in ModelBounds.reads { try explore(bounds) }
     }
 
-    @Test("Within small bounds no snapshot gives a follower another state than the log")
+    @Test(
+        "Within small bounds no snapshot gives a follower another state than the log", .tags(.long))
     func snapshots() throws {
         for bounds in ModelBounds.snapshots { try explore(bounds) }
     }

@@ -79,7 +79,7 @@ struct BreakerFamilyTests {
         #expect(family.child(keys[0])?.probeCount(at: end) == 0)
     }
 
-    @Test("does what two models one above the other do, in 50,000 strings of events")
+    @Test("does what two models one above the other do, in 50,000 strings of events", .tags(.long))
     func sameAsModel() {
         runStrings("breaker family", count: 50_000, firstSeed: 9_000_000) { seed, random in
             let (above, below) = (try randomPolicy(&random), try randomPolicy(&random))

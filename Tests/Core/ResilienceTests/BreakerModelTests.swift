@@ -222,7 +222,7 @@ extension CircuitBreaker.Trip {
 
 @Suite("A circuit breaker against a naive model")
 struct BreakerModelTests {
-    @Test("does the same in 300,000 strings of events")
+    @Test("does the same in 300,000 strings of events", .tags(.long))
     func sameAsModel() {
         var seen: [Row: Int] = [:]
         runStrings("breaker", count: 300_000) { seed, random in

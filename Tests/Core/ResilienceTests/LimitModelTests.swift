@@ -5,7 +5,7 @@ import Testing
 /// The model keeps every call and retry in a list.
 @Suite("A retry budget against a naive model")
 struct LimitModelTests {
-    @Test("a retry budget counts the calls and retries of ten seconds")
+    @Test("a retry budget counts the calls and retries of ten seconds", .tags(.long))
     func retryBudget() {
         var (granted, refused) = (0, 0)
         runStrings("retry budget", count: 200_000) { seed, random in

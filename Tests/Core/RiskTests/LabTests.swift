@@ -17,7 +17,7 @@ struct LabTests {
         #expect(zip(Self.month, Self.month.dropFirst()).allSatisfy { $0.at <= $1.at })
     }
 
-    @Test func onlyCardTestingIsStoppedAsSuch() {
+    @Test(.tags(.long)) func onlyCardTestingIsStoppedAsSuch() {
         var stream = FeatureStream(delayDays: 7)
         let stopped = Self.month.filter { stream.next($0).run != nil }
         #expect(Set(stopped.map(\.scenario)) == [.cardTesting])

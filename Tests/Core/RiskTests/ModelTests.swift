@@ -35,14 +35,14 @@ struct ModelTests {
     let forest = Trained.result.forest
     let margins = Trained.result.margins
 
-    @Test func marginsEqualTheLibrarysToTheBit() {
+    @Test(.tags(.long)) func marginsEqualTheLibrarysToTheBit() {
         let own = Trained.tests.map { forest.margin(of: $0.features).bitPattern }
         #expect(own == margins.map(\.bitPattern))
         #expect(Set(own).count > 100)
         #expect(Trained.tests.contains { $0.features[.deviceAgeHours] == nil })
     }
 
-    @Test(.enabled(if: CAllocationsAreOptimized()))
+    @Test(.tags(.long), .enabled(if: CAllocationsAreOptimized()))
     func theWalkerAllocatesNothing() {
         let (tests, forest) = (Trained.tests, forest)
         var sum: Float = 0
@@ -52,7 +52,7 @@ struct ModelTests {
         #expect(count == 0 && sum < 0)
     }
 
-    @Test func theModelFindsFraudAndSaysWhy() throws {
+    @Test(.tags(.long)) func theModelFindsFraudAndSaysWhy() throws {
         let ranking = Ranking(zip(margins, Trained.tests).map { ($0, $1.isFraud) })
         #expect(ranking.averagePrecision() > 0.5)
         let model = RiskModel(id: ModelID(1), forest: forest, scale: Trained.file.scale)
@@ -71,14 +71,14 @@ struct ModelTests {
         #expect(blockedCount <= 25)
     }
 
-    @Test func aFileIsReadAsItWasWritten() throws {
+    @Test(.tags(.long)) func aFileIsReadAsItWasWritten() throws {
         var file = Trained.file
         file.signature = ModelFile.Signature(certificate: [1, 2], value: [3])
         #expect(try ModelFile(bytes: file.bytes) == file)
         #expect(file.signedText == Trained.file.signedText)
     }
 
-    @Test func badFilesAreRefused() {
+    @Test(.tags(.long)) func badFilesAreRefused() {
         let bytes = Trained.file.bytes
         for count in Array(0..<40) + [bytes.count / 2, bytes.count - 1] {
             #expect(throws: ModelFile.Refusal.cut) { try ModelFile(bytes: Array(bytes[..<count])) }
@@ -96,7 +96,7 @@ struct ModelTests {
         #expect(throws: ModelFile.Refusal.otherFeatures) { try ModelFile(bytes: renamed) }
     }
 
-    @Test func treesThatWouldNotEndAreRefused() {
+    @Test(.tags(.long)) func treesThatWouldNotEndAreRefused() {
         let leaf = Forest.Node(value: 0)
         for nodes in [
             [leaf, .init(value: 0, left: 1), leaf], [.init(value: 0, left: 1), leaf],
@@ -107,12 +107,12 @@ struct ModelTests {
     }
 
     /// Stored vectors and model files depend on this order.
-    @Test func featuresKeepTheirPlaces() {
+    @Test(.tags(.long)) func featuresKeepTheirPlaces() {
         let names = Feature.allCases.prefix(43).map(\.name).joined(separator: " ")
         #expect(CRC32C.checksum(Array(names.utf8)) == 767_383_289)
     }
 
-    @Test func trainingSaysWhatItLacks() throws {
+    @Test(.tags(.long)) func trainingSaysWhatItLacks() throws {
         #expect(throws: TrainingFailure.self) { try Trainer(library: "libnothing.so") }
         let trainer = try Trainer()
         #expect(throws: TrainingFailure.tooFewExamples(frauds: 0, goods: 0)) {
@@ -120,7 +120,7 @@ struct ModelTests {
         }
     }
 
-    @Test func aShelfGoesForthAndBack() throws {
+    @Test(.tags(.long)) func aShelfGoesForthAndBack() throws {
         var shelf = ModelShelf()
         func ids() -> [UInt64?] {
             [shelf.champion, shelf.challenger, shelf.previous].map { $0?.card.id.rawValue }

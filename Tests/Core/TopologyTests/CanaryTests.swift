@@ -83,7 +83,7 @@ private struct Market {
 @Suite struct CanaryTests {
     private let seeds = 1...(getenv("SUNNY_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 20)
 
-    @Test("a good canary stays, with a past and without", arguments: [120, 0])
+    @Test("a good canary stays, with a past and without", .tags(.long), arguments: [120, 0])
     func falseAlarms(baselineSeconds: Int) {
         let count = seeds.count { seed in
             var market = Market(seed: seed, baselineSeconds: baselineSeconds)

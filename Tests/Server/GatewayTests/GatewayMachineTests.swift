@@ -85,7 +85,8 @@ import Testing
     }
 
     @Test(
-        "a replica applies a payment with few allocations", .enabled(if: CAllocationsAreOptimized())
+        "a replica applies a payment with few allocations", .tags(.long),
+        .enabled(if: CAllocationsAreOptimized())
     )
     mutating func allocations() throws {
         var counts: [Int] = []

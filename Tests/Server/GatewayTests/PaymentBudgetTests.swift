@@ -50,7 +50,7 @@ import Testing
         return budget
     }
 
-    @Test("no count has grown by a twentieth, or fallen by a tenth")
+    @Test("no count has grown by a twentieth, or fallen by a tenth", .tags(.long))
     func budget() throws {
         var counts: [String: Double] = [:]
         for path in PaymentWork.Path.allCases {

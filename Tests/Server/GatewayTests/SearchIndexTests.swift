@@ -86,7 +86,9 @@ struct SearchIndexTests {
         return list
     }
 
-    @Test("hides no match, whatever changes while it is read or shrunk", arguments: 1...20)
+    @Test(
+        "hides no match, whatever changes while it is read or shrunk", .tags(.long),
+        arguments: 1...20)
     func againstReading(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var (list, newest) = (IndexedList(), 0)

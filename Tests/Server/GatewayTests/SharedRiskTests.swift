@@ -150,7 +150,9 @@ private struct Shards {
         }
     }()
 
-    @Test("a replay has a node's features, also while both evict", arguments: [nil, 100])
+    @Test(
+        "a replay has a node's features, also while both evict", .tags(.long),
+        arguments: [nil, 100])
     func oneShard(countMax: Int?) throws {
         var shards = Shards([Leader(countMax: countMax)])
         var replay = FeatureStream(delayDays: 1, countMax: countMax)
@@ -185,7 +187,7 @@ private struct Shards {
         #expect(try pay(2, at: 1, day: 91) == [0, 0])
     }
 
-    @Test("three shards have a replay's features, although all their nodes restart")
+    @Test("three shards have a replay's features, although all their nodes restart", .tags(.long))
     func threeShards() throws {
         var shards = Shards([Leader(), Leader(), Leader()])
         var (replay, sharedCount) = (FeatureStream(delayDays: 1), 0)
@@ -204,7 +206,7 @@ private struct Shards {
         #expect(sharedCount > 50)
     }
 
-    @Test("rules see the same features with and without the other merchants")
+    @Test("rules see the same features with and without the other merchants", .tags(.long))
     func privacy() throws {
         var (shared, apart) = (Shards([Leader()]), Shards([Leader()]))
         apart.sharesCards = false

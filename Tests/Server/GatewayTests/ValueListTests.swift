@@ -68,7 +68,7 @@ struct ShopLists {
         }
     }
 
-    @Test("lists and items are bounded")
+    @Test("lists and items are bounded", .tags(.long))
     func bounds() throws {
         var lists = ShopLists()
         let ids = try (0..<ValueList.countMax).map { try lists.create("l\($0)", .exactString) }

@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test(
-        "nothing is allocated for an entry, only for the lists of a proposal",
+        "nothing is allocated for an entry, only for the lists of a proposal", .tags(.long),
         .enabled(if: CAllocationsAreOptimized()))
     func proposals() {
         let single = allocations(entriesOfProposal: 1)
@@ -35,6 +35,7 @@ import Testing
 
     @Test(
         "an event of the seeded world, with all its checks, costs less than one allocation",
+        .tags(.long),
         .enabled(if: CAllocationsAreOptimized()))
     func world() {
         let before = CAllocationsOfThread()

@@ -19,12 +19,14 @@ import Testing
     }
 
     /// Each of them failed once: the trap, the lost window, the late heartbeat, the lost snapshot.
-    @Test("seeds that found something", arguments: [1, 3, 39, 75, 87, 123, 137] as [UInt64])
+    @Test(
+        "seeds that found something", .tags(.long),
+        arguments: [1, 3, 39, 75, 87, 123, 137] as [UInt64])
     func regressions(seed: UInt64) {
         #expect(CoreScenario.run(seed: seed).violations == [])
     }
 
-    @Test("a seed gives one history, and two seeds give two")
+    @Test("a seed gives one history, and two seeds give two", .tags(.long))
     func deterministic() {
         let first = CoreScenario.run(seed: 7)
         let second = CoreScenario.run(seed: 7)
@@ -33,7 +35,7 @@ import Testing
         #expect(first.traceHash != CoreScenario.run(seed: 8).traceHash)
     }
 
-    @Test("what clients saw can be written and read again")
+    @Test("what clients saw can be written and read again", .tags(.long))
     func export() throws {
         let history = CoreScenario.run(seed: 5).history
         #expect(try History<RegisterModel>(ndjson: history.ndjson) == history)

@@ -75,7 +75,9 @@ private struct BoundGroup {
 
 @Suite("idle groups")
 struct IdleGroupTests {
-    @Test("ten thousand groups send nothing and wait for nothing once their members are bound")
+    @Test(
+        "ten thousand groups send nothing and wait for nothing once their members are bound",
+        .tags(.long))
     func silence() throws {
         var groups = try (0..<10_000).map { try BoundGroup(GroupID(UInt32($0))) }
         for place in groups.indices {

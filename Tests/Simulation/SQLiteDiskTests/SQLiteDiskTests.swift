@@ -62,7 +62,9 @@ struct SQLiteDiskTests {
         }
     }
 
-    @Test("power loss takes what was not synced, a kill takes nothing, and no page is damaged")
+    @Test(
+        "power loss takes what was not synced, a kill takes nothing, and no page is damaged",
+        .tags(.long))
     func losses() throws {
         var lostCount = 0
         var keptCount = 0

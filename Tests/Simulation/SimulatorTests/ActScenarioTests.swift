@@ -17,7 +17,8 @@ import Testing
         try expectCases(paths, in: 3...40, least: 18) { .acts(seed: $0) }
     }
 
-    @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
+    @Test("two seeds keep every promise, and one goes the same way twice", .tags(.long))
+    func replay() throws {
         let verdicts = try [1, 2, 1].map { try SimulatedChaos.verdict(.acts(seed: $0)) }
         #expect(verdicts.flatMap(\.violations) == [])
         #expect(verdicts[0].traceHash == verdicts[2].traceHash)

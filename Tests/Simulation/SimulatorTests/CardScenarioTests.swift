@@ -11,6 +11,6 @@ import Testing
         }
     }
 
-    @Test("histories reach all nodes of a cluster without a full mesh")
+    @Test("histories reach all nodes of a cluster without a full mesh", .tags(.long))
     func large() throws { try CardScenario.run(nodeCount: 18, jurisdictions: ["eu"], seed: 1) }
 }

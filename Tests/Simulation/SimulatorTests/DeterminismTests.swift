@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test("one seed gives one history, and another seed another")
+    @Test("one seed gives one history, and another seed another", .tags(.long))
     func seedDecides() throws {
         var hashes: Set<UInt64> = []
         for seed in 1...100 as ClosedRange<UInt64> {

@@ -13,7 +13,9 @@ import Testing
         #expect(verdict.counts["charged_sale", default: 0] > 0)
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let first = try SimulatedChaos.verdict(.devices(seed: 5))
         #expect(first.violations == [])
         #expect(try SimulatedChaos.verdict(.devices(seed: 5)).traceHash == first.traceHash)

@@ -21,7 +21,9 @@ struct DialectScenarioTests {
         #expect(drawn == Set(Self.dialects))
     }
 
-    @Test("three nodes keep every promise where the host assigns references and forgets reversals")
+    @Test(
+        "three nodes keep every promise where the host assigns references and forgets reversals",
+        .tags(.long))
     func threeNodes() throws {
         var options = GatewayScenario.Options()
         options.nodeCount = 3

@@ -31,7 +31,7 @@ import Testing
         #expect(startCount > 30 && requestCount > 500)
     }
 
-    @Test("a script names who shall lead")
+    @Test("a script names who shall lead", .tags(.long))
     func script() throws {
         let script = try GatewayScript("nodes 3\n2000 transfer node2\n")
         #expect(script.faults == [GatewayFault(at: 2000, .transfer(node: 1))])

@@ -2,7 +2,7 @@ import Chaos
 import Simulator
 import Testing
 
-/// One seed of each simulation whose own suite has only long tests.
+/// One seed of each simulation, with its default options.
 @Suite struct FirstSeedTests {
     private struct Simulation: Sendable, CustomTestStringConvertible {
         let testDescription: String
@@ -57,7 +57,7 @@ import Testing
         Simulation("version") { try VersionScenario.run(seed: 1) },
     ]
 
-    @Test("one seed keeps every promise", arguments: simulations)
+    @Test("one seed keeps every promise", .tags(.long), arguments: simulations)
     private func seed(of simulation: Simulation) throws {
         #expect(try simulation.violations() == [])
     }

@@ -44,6 +44,7 @@ import Testing
 
     @Test(
         "a seed goes the same way twice, and the node that writes to the acquirer owns the links",
+        .tags(.long),
         arguments: [1, 3])
     func linkWrites(nodeCount: Int) throws {
         var options = GatewayScenario.Options()

@@ -53,7 +53,7 @@ import Testing
         }
     }
 
-    @Test("a seed's script, played, is the seed's run")
+    @Test("a seed's script, played, is the seed's run", .tags(.long))
     func replay() throws {
         let script = GatewayPreset(seed: 5, options(3)).script
         let drawn = try GatewayScenario.run(seed: 5, options: options(3))
@@ -64,7 +64,7 @@ import Testing
         #expect(!drawn.faultCounts.isEmpty)
     }
 
-    @Test("looks out of an old cache are found, and need no fault")
+    @Test("looks out of an old cache are found, and need no fault", .tags(.long))
     func staleLooks() throws {
         let options = options(flaw: .staleLooks)
         let verdict = try GatewayScenario.run(seed: 1, options: options)
@@ -95,7 +95,7 @@ import Testing
         #expect(shrunkCount == 2)
     }
 
-    @Test("what clients saw is in the verdict, request by request")
+    @Test("what clients saw is in the verdict, request by request", .tags(.long))
     func history() throws {
         let verdict = try GatewayScenario.run(seed: 2, options: options(3))
         let requests = verdict.history.requests

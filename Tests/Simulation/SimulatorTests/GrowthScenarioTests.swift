@@ -16,7 +16,9 @@ import Testing
         }
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let first = try SimulatedChaos.verdict(.growth(seed: 1, .returning))
         #expect(first.violations == [])
         #expect(

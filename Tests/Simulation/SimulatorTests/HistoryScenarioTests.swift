@@ -13,7 +13,9 @@ import Testing
         #expect(large.erasure * 5 <= small.erasure * 6)
     }
 
-    @Test("passes that skip rows erase and remove on the same days as those that read all")
+    @Test(
+        "passes that skip rows erase and remove on the same days as those that read all",
+        .tags(.long))
     func passes() throws {
         let whole = try HistoryScenario.census(seed: 1, restarts: true)
         let skipping = try HistoryScenario.census(seed: 1, restarts: false)

@@ -145,6 +145,7 @@ import Testing
 
     @Test(
         "whatever the disk does, nothing wrong is read, and what is missing is named or refused",
+        .tags(.long),
         arguments: 1...12)
     func faults(_ block: UInt64) throws {
         var damagedCount = 0

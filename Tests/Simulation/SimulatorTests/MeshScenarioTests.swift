@@ -14,12 +14,16 @@ import Testing
         }
     }
 
-    @Test("a cluster outgrows its full mesh, loses a region, rotates its key and removes a node")
+    @Test(
+        "a cluster outgrows its full mesh, loses a region, rotates its key and removes a node",
+        .tags(.long))
     func faults() throws {
         #expect(try MeshScenario.run(nodeCount: 21, shardCount: 4, seed: 1) == [])
     }
 
-    @Test("asks go around a silent connection, and a node that was cut off waits", arguments: 1...3)
+    @Test(
+        "asks go around a silent connection, and a node that was cut off waits", .tags(.long),
+        arguments: 1...3)
     func silence(seed: Int) throws {
         try SilenceScenario.run(seed: UInt64(seed))
     }

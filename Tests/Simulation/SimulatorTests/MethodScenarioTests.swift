@@ -20,7 +20,9 @@ import Testing
         #expect(cases.filter { name in !seen.contains { $0.contains(name) } } == [])
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let first = try SimulatedChaos.verdict(.methods(seed: 2))
         #expect(first.violations == [])
         #expect(try SimulatedChaos.verdict(.methods(seed: 2)).traceHash == first.traceHash)

@@ -49,7 +49,9 @@ import Testing
         try expectCases(cases, in: 2...40, least: 3) { .controls(seed: $0) }
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let first = try SimulatedChaos.verdict(.money(seed: 1))
         #expect(first.violations == [])
         #expect(try SimulatedChaos.verdict(.money(seed: 1)).traceHash == first.traceHash)

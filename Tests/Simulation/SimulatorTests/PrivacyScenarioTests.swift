@@ -2,7 +2,9 @@ import Simulator
 import Testing
 
 @Suite struct PrivacyScenarioTests {
-    @Test("a redaction job succeeds once whenever its leader dies, and spares other customers")
+    @Test(
+        "a redaction job succeeds once whenever its leader dies, and spares other customers",
+        .tags(.long))
     func interruptions() throws {
         let (verdict, count) = (try PrivacyScenario.run(seed: 1), PrivacyScenario.jobCount)
         #expect(verdict.killCount == count && verdict.successEventCount == count)

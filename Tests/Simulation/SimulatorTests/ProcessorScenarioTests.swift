@@ -26,7 +26,8 @@ import Testing
         try expectCases(paths, in: 1...12, least: 2) { .processors(seed: 23 * $0) }
     }
 
-    @Test("a key that is reused after Sunny has forgotten it is a new payment at Adyen")
+    @Test(
+        "a key that is reused after Sunny has forgotten it is a new payment at Adyen", .tags(.long))
     func reusedKey() throws {
         let outcome = try ReusedKeyScenario.run(seed: 1)
         try #require(outcome.statuses == Array(repeating: "requires_capture", count: 4))
@@ -35,7 +36,9 @@ import Testing
         #expect(outcome.holdCount == 2)
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let first = try SimulatedChaos.verdict(.processors(seed: 1))
         #expect(first.violations == [])
         #expect(try SimulatedChaos.verdict(.processors(seed: 1)).traceHash == first.traceHash)

@@ -3,7 +3,9 @@ import Simulator
 import Testing
 
 @Suite struct RecordScenarioTests {
-    @Test("racing commands of one merchant keep every promise") func firstSeed() throws {
+    @Test("racing commands of one merchant keep every promise", .tags(.long)) func firstSeed()
+        throws
+    {
         #expect(try SimulatedChaos.verdict(.records(seed: 1)).violations == [])
     }
 

@@ -2,7 +2,9 @@ import Simulator
 import Testing
 
 @Suite struct ReportScenarioTests {
-    @Test("a report has each row once whenever its leader dies, and no name after an erasure")
+    @Test(
+        "a report has each row once whenever its leader dies, and no name after an erasure",
+        .tags(.long))
     func interruptions() throws {
         let verdict = try ReportScenario.run(seed: 1)
         let rows = verdict.undisturbed.split(separator: "\r\n").dropFirst()

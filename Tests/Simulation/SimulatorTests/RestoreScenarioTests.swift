@@ -20,7 +20,9 @@ import Testing
         #expect(paths.filter { !seen.contains($0) } == [])
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long)) func replay()
+        throws
+    {
         let runs = try [22, 22].map { try SimulatedChaos.run(.restore(seed: $0)) }
         #expect(runs.flatMap(\.violations) == [])
         #expect(runs[0].traceHash == runs[1].traceHash)

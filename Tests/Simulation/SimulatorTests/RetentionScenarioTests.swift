@@ -5,6 +5,7 @@ import Testing
 @Suite struct RetentionScenarioTests {
     @Test(
         "a period leaves no row that grows with payments, through a split and killed leaders",
+        .tags(.long),
         arguments: [(1, 8, false), (2, 4, true)])
     func bound(seed: Int, size: Int, speaksISO20022: Bool) throws {
         let verdict = try RetentionScenario.run(

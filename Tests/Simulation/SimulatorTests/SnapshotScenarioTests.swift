@@ -67,7 +67,7 @@ import Testing
         #expect(lackCount > 0 && resumedCount > 0 && entryCount > 0)
     }
 
-    @Test("a snapshot whose first piece is damaged is made anew")
+    @Test("a snapshot whose first piece is damaged is made anew", .tags(.long))
     func damagedFirstPiece() throws {
         var options = SnapshotScenario.Options()
         options.damagesFirstPiece = true
@@ -79,7 +79,7 @@ import Testing
         #expect(isReplaced)
     }
 
-    @Test("a seed keeps every promise, and goes the same way twice")
+    @Test("a seed keeps every promise, and goes the same way twice", .tags(.long))
     func deterministic() throws {
         let first = try SnapshotScenario.run(seed: 3)
         #expect(first.violations == [])

@@ -84,7 +84,9 @@ private actor CountingTransport: LinkTransport {
         let statementCount: Int
     }
 
-    @Test("waiting costs the same however many wait, and all expire as fast as their link answers")
+    @Test(
+        "waiting costs the same however many wait, and all expire as fast as their link answers",
+        .tags(.long))
     func work() throws {
         let work = try World.simulate(seed: 1) { world in
             let payers = IdlePayers()
@@ -134,7 +136,7 @@ private actor CountingTransport: LinkTransport {
         #expect(work.up.closeCount == Self.count && work.up.actorCount == 0)
     }
 
-    @Test("sessions that are due at one moment expire in one pass, with shared syncs")
+    @Test("sessions that are due at one moment expire in one pass, with shared syncs", .tags(.long))
     func sessions() throws {
         let work = try World.simulate(seed: 1) { world in
             let gateway = try ConnectorWorld(

@@ -146,7 +146,9 @@ struct CompactionTests {
         return life
     }
 
-    @Test("of a large segment only a piece goes at a time, and batches are written in between")
+    @Test(
+        "of a large segment only a piece goes at a time, and batches are written in between",
+        .tags(.long))
     func discardsInPieces() throws {
         let life = try largeSegments()
         #expect(segmentCount == 1, "their names are gone")
@@ -171,7 +173,7 @@ struct CompactionTests {
         #expect(next.recovered.groups[first]?.entries == entries(49...70))
     }
 
-    @Test("what a crash leaves of old segments goes with the next start")
+    @Test("what a crash leaves of old segments goes with the next start", .tags(.long))
     func leftPieces() throws {
         let life = try largeSegments()
         life.loop.pass(.milliseconds(10))

@@ -102,6 +102,7 @@ struct CrashTests {
 
     @Test(
         "after any crash all that was acknowledged is there, and nothing else by halves",
+        .tags(.long),
         arguments: 0..<25)
     func crashes(_ block: UInt64) throws {
         for seed in (block * 20)..<(block * 20 + 20) {

@@ -81,7 +81,7 @@ struct DamageTests {
     }
 
     @Test(
-        "no damaged byte loses a vote, hides an entry or makes one wrong",
+        "no damaged byte loses a vote, hides an entry or makes one wrong", .tags(.long),
         arguments: [false, true])
     func everyByte(isRecycled: Bool) throws {
         let whole = segments(try Self.journal(isRecycled: isRecycled))

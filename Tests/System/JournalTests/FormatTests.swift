@@ -222,7 +222,7 @@ struct FormatTests {
         }
     }
 
-    @Test("no damage makes recovery trap", arguments: 0..<20)
+    @Test("no damage makes recovery trap", .tags(.long), arguments: 0..<20)
     func fuzzing(_ seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         let disk = MemoryFileSystem()

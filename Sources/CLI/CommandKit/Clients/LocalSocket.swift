@@ -1,3 +1,4 @@
+package import ConfigText
 package import Environment
 import Glibc
 import Synchronization
@@ -74,6 +75,13 @@ package enum LocalSocket {
             if isNew, isFree(port) { ports.append(port) }
         }
         return ports.count == count ? ports : nil
+    }
+
+    package static func freePort() throws(CommandFailure) -> UInt16 {
+        if let port = freePorts(1)?.first { return port }
+        throw CommandFailure(
+            .unavailable, "there are no free ports", at: "127.0.0.1",
+            remedy: "stop some of the servers on this machine")
     }
 
     /// A connection over the loopback with its two ends, each without delay; nil when the system

@@ -101,13 +101,13 @@ final class ProcessCluster: Sendable {
         (settings.replicaCount, settings.replaceAfter) = (
             cluster.replicaCount, cluster.replaceAfter
         )
-        let port = try LocalServer.freePort()
+        let port = try LocalSocket.freePort()
         var acquirer = settings.acquirers[0]
         (acquirer.id, acquirer.host) = (ChaosMachine.acquirer.name, ChaosMachine.acquirer.host)
         acquirer.processor = ProcessorKind(rawValue: cluster.acquirers[0].rawValue)
             .map(DemoProcessor.init)
         acquirer.port = port
-        acquirer.controlPort = try LocalServer.freePort()
+        acquirer.controlPort = try LocalSocket.freePort()
         acquirer.relayPort = try network.expose(port, of: .acquirer)
         settings.acquirers[0] = acquirer
         for (number, place) in cluster.places.enumerated() {
@@ -115,9 +115,9 @@ final class ProcessCluster: Sendable {
             var node = settings.nodes[number]
             (node.id, node.host) = (machine.name, machine.host)
             (node.region, node.zone) = (place.region, place.zone)
-            node.httpPort = try LocalServer.freePort()
-            node.httpsPort = try LocalServer.freePort()
-            node.adminPort = try LocalServer.freePort()
+            node.httpPort = try LocalSocket.freePort()
+            node.httpsPort = try LocalSocket.freePort()
+            node.adminPort = try LocalSocket.freePort()
             node.listenPort = cluster.places.count > 1 ? node.peerPort : nil
             node.peerPort = try network.expose(node.peerPort, of: machine)
             settings.nodes[number] = node
@@ -239,7 +239,7 @@ final class ProcessCluster: Sendable {
 
     /// Gives a node, which does not run, another address.
     func move(_ node: Int) {
-        guard let port = try? LocalServer.freePort(),
+        guard let port = try? LocalSocket.freePort(),
             let dialled = try? rigging?.network.expose(port, of: .node(node))
         else { return }
         settings.withLock {

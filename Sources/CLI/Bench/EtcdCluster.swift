@@ -28,7 +28,7 @@ struct EtcdCluster {
         self.directory = directory
         let count: Int = Self.memberCount
         let all: [SocketAddress] = try (0..<3 * count).map { _ in
-            SocketAddress(host: "127.0.0.1", port: try LocalServer.freePort())
+            SocketAddress(host: "127.0.0.1", port: try LocalSocket.freePort())
         }
         addresses = Array(all[count..<2 * count])
         secureAddresses = Array(all[(2 * count)...])

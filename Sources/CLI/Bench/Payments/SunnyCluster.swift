@@ -79,14 +79,14 @@ final class SunnyCluster {
         for id in ids { launcher.programs[id] = program }
         // A port that the system chose may be a connection's by a restart.
         for index in settings.acquirers.indices {
-            settings.acquirers[index].port = try LocalServer.freePort()
-            settings.acquirers[index].controlPort = try LocalServer.freePort()
+            settings.acquirers[index].port = try LocalSocket.freePort()
+            settings.acquirers[index].controlPort = try LocalSocket.freePort()
             try startAcquirer(index)
         }
         for index in settings.nodes.indices {
-            settings.nodes[index].httpPort = try LocalServer.freePort()
-            settings.nodes[index].httpsPort = try LocalServer.freePort()
-            settings.nodes[index].adminPort = try LocalServer.freePort()
+            settings.nodes[index].httpPort = try LocalSocket.freePort()
+            settings.nodes[index].httpsPort = try LocalSocket.freePort()
+            settings.nodes[index].adminPort = try LocalSocket.freePort()
         }
         try settings.setMailRelay(mailRelay)
         let started: [DemoLauncher.StartedNode] = try nodes.map(startNode)
