@@ -209,13 +209,24 @@ DEMO_OWN := --dir --dir=% --nodes% --regions% --acquirers% --processors% --diale
   --settlement% --bank% --methods --no-methods --no-card-numbers
 DEMO_DIR = $(if $(filter $(DEMO_OWN),$(ARGS)),,--dir demo)
 
-# Without DuckDB the demo starts too, and says that it has no charts. The engines are installed
-# beside the build, whose first and last steps leave a core idle.
+.PHONY: demo-program demo-packages demo-engines
+demo-program:
+	@$(SWIFT_BUILD) $(DEMO_FLAGS) --product sunny
+
+# Before the build, whose line of progress would overwrite a question of sudo.
+demo-packages:
+	@[ -x "$(DUCKDB)" ] && [ -x "$(WEASYPRINT)" ] || { $(call install,python3-venv $(PDF_PACKAGES)); }
+
+# Beside the build, whose first and last steps leave a core idle.
+demo-engines:
+	@nice -n 19 $(MAKE) -s -k -j1 engine pdf-engine >/dev/null 2>&1 || true
+
+# Without DuckDB the demo starts too, and says that it has no charts.
 demo: ## Run three regions with a sample business on this machine, to try out.
 	@[ -x "$(QUICK)/sunny" ] || echo "The first build takes minutes. It is not optimized: to measure, use make build."
 	@$(MAKE) -s web $(BUILD_INFO)
-	@nice -n 19 $(MAKE) -s -k -j1 engine pdf-engine >/dev/null 2>&1 & \
-	  trap wait EXIT; $(SWIFT_BUILD) $(DEMO_FLAGS) --product sunny
+	@$(MAKE) -s demo-packages >/dev/null 2>&1 || true
+	@$(MAKE) -s -j2 demo-program demo-engines
 	@[ ! -x "$(DUCKDB)" ] || export SUNNY_DUCKDB="$(DUCKDB)"; \
 	  [ ! -x "$(WEASYPRINT)" ] || export SUNNY_WEASYPRINT="$(WEASYPRINT)"; \
 	  exec "$(QUICK)/sunny" demo $(DEMO_START) $(ARGS) $(DEMO_DIR)
@@ -245,7 +256,7 @@ test: system ## Check the format, and run the first tier of tests on the demo's 
 	@python3 Tests/run.py "$(QUICK)" --tier first --records "$(RECORDS)"
 
 .PHONY: budget
-budget: build-setup ### Record the work of a payment, to which `test` holds it.
+budget: build-setup ### Record the work of a payment, to which `test-long` holds it.
 	@$(MAKE) -s build-long-tests
 	@SUNNY_RECORD=1 python3 Tests/run.py "$(BUILT)" --only PaymentBudgetTests
 
@@ -257,7 +268,7 @@ test-tiers: ### Fail if a test was in neither the last `test` nor the last `test
 	@python3 Tests/tiers.py "$(RECORDS)"
 
 .PHONY: weight
-weight: ### After both tiers: keep their times and the sizes of modules as those of a release.
+weight: test-tiers ### After both tiers: keep their times and sizes as those of a release.
 	@python3 Tests/weight.py "$(RECORDS)"
 
 # The parts that Tests/run.py calls.

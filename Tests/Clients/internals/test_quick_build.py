@@ -1,4 +1,4 @@
-"""The flags of the build that `make demo` and `make check` share."""
+"""The flags of the build that `make demo`, `make test` and `make check` share."""
 
 import subprocess
 from pathlib import Path
@@ -18,7 +18,8 @@ def test_the_demo_compiles_whole_modules_until_the_first_check(tmp_path: Path, t
         return said.split("flags: ")[1].splitlines()[0].split(" --product")[0]
 
     def of_the_demo() -> set[str]:
-        return {flags("demo"), flags("demo-chaos"), flags("docs", "-obuild-packages", "SUNNY_BIN=")}
+        targets = ("demo-program", "demo-chaos", "build-quick", "build-quick-tests")
+        return {*map(flags, targets), flags("docs", "-obuild-packages", "SUNNY_BIN=")}
 
     [first] = of_the_demo()
     assert "-whole-module-optimization" in first
