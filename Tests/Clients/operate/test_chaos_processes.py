@@ -183,3 +183,29 @@ def test_a_harness_that_is_suspended_aborts(running, tmp_path):
         [verdict] = json.loads(process.communicate(timeout=300)[0])
     assert "removal_milliseconds" in verdict
     assert [one["details"] for one in verdict["promises"] if not one["is_kept"]] == []
+
+
+def test_a_node_that_starts_with_an_older_topology_does_not_end_a_run(tmp_path):
+    demo = Demo(tmp_path / "demo", nodes=3)
+    # Node 3 returns while nobody can tell it what is committed.
+    steps = [f"fault: pause, target: node {it}, at: 100ms, for: 3s" for it in (1, 2)]
+    steps += ["fault: kill, target: node 3, at: 100ms, for: 100ms"]
+    words = ["--dir", demo.folder, "--may-touch", "eu-1,us-1,ap-1"]
+    try:
+        allow(demo.start(), "on")
+        with harness(scenario(tmp_path, 4, *steps), *words) as process:
+            [verdict] = json.loads(process.communicate(timeout=300)[0])
+        assert "abort_reason" not in verdict
+    finally:
+        demo.stop()
+
+
+def test_a_run_ends_when_the_flag_is_turned_off(running, tmp_path):
+    allow(running, "on")
+    path = scenario(tmp_path, 100, "fault: pause, target: node 3, at: 100ms, for: 100s")
+    with harness(path, "--dir", running.folder, "--may-touch", "ap-1") as process:
+        await_pause(running.folder.parent)
+        words = ["cluster", "flags", "set", "chaos", "off", "--admin", running.node["admin"]]
+        eventually(lambda: run(*words).returncode == 0, within=60)
+        [verdict] = json.loads(process.communicate(timeout=300)[0])
+    assert verdict["abort_reason"] == "the cluster's flag chaos was turned off"

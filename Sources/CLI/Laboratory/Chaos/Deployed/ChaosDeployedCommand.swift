@@ -167,7 +167,7 @@ struct ChaosDeployedCommand: ParsableCommand {
                 remedy: "the load and the faults would meet real customers; to accept that, add "
                     + "--allow-live")
         }
-        guard cluster.allowsChaos || plan.steps.isEmpty else {
+        guard cluster.allowedInEpoch != nil || plan.steps.isEmpty else {
             throw CommandFailure(
                 .badConfiguration, "this cluster does not allow chaos", at: cluster.name,
                 remedy: "allow it: sunny cluster flags set chaos on")

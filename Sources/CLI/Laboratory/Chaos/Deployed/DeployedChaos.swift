@@ -41,7 +41,8 @@ final class DeployedChaos {
         run = ChaosRun(plain, front, injector, otherKeys: merchants.dropFirst().map(\.key))
         ProcessMonitor(
             admins: { cluster.nodes.map(\.admin) }, front: front, run: run,
-            slot: shop.id.stem.slot, obeysFlag: !scenario.steps.isEmpty
+            slot: shop.id.stem.slot,
+            allowedInEpoch: scenario.steps.isEmpty ? nil : cluster.allowedInEpoch
         ) { [injector, live] node, page in
             injector.take(page, of: node)
             live?.take(page)

@@ -20,7 +20,8 @@ struct DeployedCluster {
     let nodes: [Member]
     let testLinks: [LinkPlan]
     let liveLinks: [String]
-    let allowsChaos: Bool
+    /// The topology's epoch in which the flag `chaos` was seen on; nil where it is off.
+    let allowedInEpoch: UInt64?
 
     /// Takes the place of a scenario's `cluster`.
     var plan: ChaosCluster {
@@ -43,7 +44,7 @@ struct DeployedCluster {
     /// Only reads. Throws unless the cluster is healthy, and can take test payments.
     private init(_ admin: AdminOption) throws(CommandFailure) {
         let first = try admin.page()
-        (name, allowsChaos) = (first.cluster, first.allowsChaos)
+        (name, allowedInEpoch) = (first.cluster, first.allowsChaos ? first.topologyEpoch : nil)
         nodes = try Self.nodes(of: first, at: admin.addresses())
         let page: LinksPage = try admin.page("links")
         // A silent region may have live links.

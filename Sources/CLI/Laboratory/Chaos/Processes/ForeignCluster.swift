@@ -32,6 +32,8 @@ struct ForeignClusterOption: ParsableArguments {
 struct ForeignCluster: Sendable {
     let folder: DemoFolder
     let cluster: ChaosCluster
+    /// The topology's epoch in which the flag `chaos` was seen on.
+    private(set) var allowedInEpoch: UInt64 = 0
     private let ids: [ChaosMachine: String]
     private let permitted: [String]
 
@@ -58,6 +60,7 @@ struct ForeignCluster: Sendable {
                     .badConfiguration, "this cluster does not allow chaos", at: dir,
                     remedy: "allow it: sunny cluster flags set chaos on --dir \(dir)")
             }
+            allowedInEpoch = max(allowedInEpoch, page.topologyEpoch)
         }
     }
 

@@ -19,7 +19,9 @@ final class ProcessChaos {
     let run: ChaosRun
 
     /// Creates the scenario's merchants, so that its payments mix with no others.
-    init(_ scenario: ChaosScenario, _ cluster: ProcessCluster) throws(CommandFailure) {
+    init(
+        _ scenario: ChaosScenario, _ cluster: ProcessCluster, allowedInEpoch: UInt64?
+    ) throws(CommandFailure) {
         self.scenario = scenario
         self.cluster = cluster
         let merchants = try (0..<scenario.load.merchantCount).map { _ throws(CommandFailure) in
@@ -35,7 +37,7 @@ final class ProcessChaos {
         injector.run = run
         ProcessMonitor(
             admins: { cluster.adminAddresses }, front: front, run: run, slot: slot,
-            obeysFlag: cluster.rigging == nil
+            allowedInEpoch: allowedInEpoch
         ).start()
     }
 

@@ -15,8 +15,8 @@ struct ProcessMonitor {
     let run: ChaosRun
     /// The shop's.
     let slot: Slot
-    /// Whether the run ends when the cluster's flag `chaos` is turned off.
-    let obeysFlag: Bool
+    /// The topology's epoch in which the flag `chaos` was seen on; nil if the run needs no flag.
+    let allowedInEpoch: UInt64?
     /// Gets each node's page; nil where it does not answer.
     var onPage: (_ node: Int, ClusterPage?) -> Void = { _, _ in }
 
@@ -40,7 +40,8 @@ struct ProcessMonitor {
             if page?.isReady == true { front.readyNodes.append(node) }
             run.take(page.map(sight), of: node)
             onPage(node, page)
-            if obeysFlag, page?.allowsChaos == false {
+            // A node that has just started shows older topologies, in which the flag was off.
+            if let page, let allowedInEpoch, page.topologyEpoch > allowedInEpoch, !page.allowsChaos {
                 run.abort("the cluster's flag chaos was turned off")
             }
             front.schedule(after: .milliseconds(200)) { watch(node) }
