@@ -290,7 +290,8 @@ build-quick-tests:
 	  --explicit-target-dependency-import-check error
 
 build-long-tests:
-	@SUNNY_TIER=long $(SWIFT_BUILD) $(SWIFT_FLAGS) --build-tests
+	@SUNNY_FIRST_TIER=$$(grep -L 'tags(.*\.long' Tests/*/*/*Tests.swift) \
+	  $(SWIFT_BUILD) $(SWIFT_FLAGS) --build-tests
 
 test-clients:
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(PYTEST) --numprocesses auto --dist loadfile $(ARGS)

@@ -107,8 +107,9 @@ enum LongTests {
     case optimized
 }
 
-/// `make test-long` compiles only the targets that it runs.
-let isLongTier = Context.environment["SUNNY_TIER"] == "long"
+/// `make test-long` names the files of tests that have no long one. It optimizes none of them, and
+/// compiles only the targets that it runs.
+let firstTierFiles = Context.environment["SUNNY_FIRST_TIER"]?.split(separator: "\n")
 var onlyInFirstTier: Set<String> = []
 
 @MainActor
@@ -118,9 +119,11 @@ func tests(
 ) -> Target {
     guard let layer = layers[name] else { fatalError("no layer has a target \(name) to test") }
     if long == .none { onlyInFirstTier.insert("\(name)Tests") }
+    let folder = "Tests/\(layer)/\(name)Tests"
+    let leftOut = (firstTierFiles ?? []).filter { long == .optimized && $0.hasPrefix(folder + "/") }
     return .testTarget(
-        name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies,
-        path: "Tests/\(layer)/\(name)Tests", exclude: files,
+        name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies, path: folder,
+        exclude: files + leftOut.map { String($0.dropFirst(folder.count + 1)) },
         swiftSettings: long == .optimized ? strict : unoptimized)
 }
 
@@ -829,4 +832,4 @@ let package = Package(
     ]
 )
 
-if isLongTier { package.targets.removeAll { onlyInFirstTier.contains($0.name) } }
+if firstTierFiles != nil { package.targets.removeAll { onlyInFirstTier.contains($0.name) } }

@@ -169,17 +169,17 @@ def demo(
         yield from started(folder)
 
 
-@pytest.fixture(scope="session")
-def regional_demo(
-    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Demo]:
-    """The same with all payment methods. Its tests may leave payers waiting."""
-    for folder in lent(request, tmp_path_factory):
-        demo = Demo(folder, methods=True)
-        try:
-            yield demo.start()
-        finally:
-            demo.stop()
+@pytest.fixture(scope="module")
+def regional_demo(module_path: Path) -> Iterator[Demo]:
+    """A demo with all payment methods. Its tests may leave payers waiting.
+
+    Its seven processes use more of the processor in half an idle minute than for a new start.
+    """
+    demo = Demo(module_path / "regional-demo", methods=True)
+    try:
+        yield demo.start()
+    finally:
+        demo.stop()
 
 
 @pytest.fixture

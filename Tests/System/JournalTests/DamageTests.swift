@@ -132,8 +132,8 @@ struct DamageTests {
             life.commit(Self.second, entries(index...index))
         }
         life.close()
-        let path = RecoveryTests.path(2)
-        let batch = try RecoveryTests.batches(disk.contents[path]!)[1]
+        let path = SegmentFile.path(2)
+        let batch = try SegmentFile.batches(disk.contents[path]!)[1]
         var contents = disk.contents
         contents[path]![batch.lowerBound + 200] ^= 1
         disk.contents = contents
@@ -163,7 +163,7 @@ struct DamageTests {
         let life = try Life(disk, segmentByteCount: Self.segmentByteCount)
         for index in LogIndex(1)...7 { life.commit(Self.first, entries(index...index)) }
         var contents = disk.contents
-        contents[RecoveryTests.path(1)] = nil
+        contents[SegmentFile.path(1)] = nil
         disk.contents = contents
         let damaged = try Life(disk, segmentByteCount: Self.segmentByteCount)
         #expect(damaged.recovered.groups[Self.first]?.damaged == [1...2])
@@ -183,8 +183,8 @@ struct DamageTests {
         life.journal.append(Self.first, entries: entries(3...3, term: 3), hardState: nil) {}
         life.settle()
         life.close()
-        let path = RecoveryTests.path(1)
-        let batch = try RecoveryTests.batches(disk.contents[path]!)[1]
+        let path = SegmentFile.path(1)
+        let batch = try SegmentFile.batches(disk.contents[path]!)[1]
         var contents = disk.contents
         contents[path]![batch.lowerBound + 20] ^= 1
         disk.contents = contents
@@ -213,8 +213,8 @@ struct DamageTests {
                 #expect(life.journal.counters.batches == 3)
                 #expect(life.loop.timerCount == 0, "nothing is left to look after")
             }
-            let path = RecoveryTests.path(1)
-            let batch = try RecoveryTests.batches(disk.contents[path]!)[1]
+            let path = SegmentFile.path(1)
+            let batch = try SegmentFile.batches(disk.contents[path]!)[1]
             var contents = disk.contents
             contents[path]![batch.lowerBound + 150] ^= 1
             disk.contents = contents

@@ -6,7 +6,7 @@ import Testing
 @Suite("The journal's format")
 struct FormatTests {
     let group = GroupID(5)
-    let path = RecoveryTests.path(1)
+    let path = SegmentFile.path(1)
 
     /// A segment with one batch whose record bytes are `records`, with right checksums and chain.
     private func segment(records: [UInt8], count: UInt32 = 1) -> [UInt8] {
@@ -232,7 +232,7 @@ struct FormatTests {
         for _ in 0..<100 {
             var changed = contents
             for _ in 0..<Int.random(in: 1...6, using: &random) {
-                let path = RecoveryTests.path(UInt64.random(in: 1...3, using: &random))
+                let path = SegmentFile.path(UInt64.random(in: 1...3, using: &random))
                 let place = Int.random(in: 0..<16384, using: &random)
                 guard place < changed[path]!.count else { continue }
                 if random.chance(1, in: 10) {

@@ -43,13 +43,13 @@ struct GroupTests {
             life.journal.compact(first, upTo: index, term: 1)
         }
         #expect(life.journal.pinningGroups == [second])
-        #expect(disk.exists(RecoveryTests.path(1)))
+        #expect(disk.exists(SegmentFile.path(1)))
         let completions = Completions()
         life.journal.remove(second, then: completions(1))
         life.settle()
         #expect(completions.numbers == [1])
         #expect(life.journal.pinningGroups == [])
-        #expect(!disk.exists(RecoveryTests.path(1)))
+        #expect(!disk.exists(SegmentFile.path(1)))
         #expect(try Life(disk, segmentByteCount: 16384).recovered.groups.keys.sorted() == [first])
 
         life.commit(second, entries(1...2, term: 9))

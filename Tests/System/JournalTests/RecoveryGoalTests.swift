@@ -25,8 +25,8 @@ struct RecoveryGoalTests {
 
     /// Flips a bit of a batch of the first segment; `offset` lies in the payload of its entry.
     private func damage(_ disk: MemoryFileSystem, batch: Int, at offset: Int) throws {
-        let path = RecoveryTests.path(1)
-        let batches = try RecoveryTests.batches(disk.contents[path]!)
+        let path = SegmentFile.path(1)
+        let batches = try SegmentFile.batches(disk.contents[path]!)
         var contents = disk.contents
         contents[path]![batches[batch].lowerBound + offset] ^= 1
         disk.contents = contents

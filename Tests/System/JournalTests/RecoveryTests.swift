@@ -9,22 +9,6 @@ struct RecoveryTests {
     let group = RecoveryTests.group
     let disk = MemoryFileSystem()
 
-    static func path(_ segment: UInt64) -> String {
-        Life.directory + "/" + JournalFormat.fileName(ofSegment: segment)
-    }
-
-    /// Where the batches of a segment lie.
-    static func batches(_ bytes: [UInt8]) throws -> [Range<Int>] {
-        let (header, byteCount) = try SegmentHeader.decode(bytes)
-        var ranges: [Range<Int>] = []
-        var offset = 2 * byteCount
-        while let batch = BatchHeader(in: bytes, at: offset, seed: header.chain.seed) {
-            ranges.append(offset..<(offset + batch.batchByteCount))
-            offset += batch.batchByteCount
-        }
-        return ranges
-    }
-
     private func recover(_ contents: [String: [UInt8]]) throws(JournalError) -> RecoveredLog {
         let disk = MemoryFileSystem()
         disk.contents = contents
@@ -44,9 +28,9 @@ struct RecoveryTests {
     @Test("a batch torn at any byte is cut, and what was before it is whole")
     func tornAtEveryByte() throws {
         let contents = try threeBatches()
-        let path = Self.path(1)
+        let path = SegmentFile.path(1)
         let whole = try #require(contents[path])
-        let last = try #require(try Self.batches(whole).last)
+        let last = try #require(try SegmentFile.batches(whole).last)
         for place in stride(from: last.lowerBound, to: last.upperBound, by: 41) {
             for fills in [false, true] {
                 var bytes = Array(whole[..<place])
@@ -68,9 +52,9 @@ struct RecoveryTests {
     @Test("a batch of which any single block was lost is cut")
     func lostBlock() throws {
         let contents = try threeBatches()
-        let path = Self.path(1)
+        let path = SegmentFile.path(1)
         let whole = try #require(contents[path])
-        let last = try #require(try Self.batches(whole).last)
+        let last = try #require(try SegmentFile.batches(whole).last)
         #expect(last.count > 4096)
         for block in stride(from: last.lowerBound, to: last.upperBound, by: 4096) {
             var bytes = whole
@@ -84,8 +68,8 @@ struct RecoveryTests {
     @Test("after a cut the journal goes on, and reads again without a cut")
     func goesOnAfterACut() throws {
         var contents = try threeBatches()
-        let last = try #require(try Self.batches(contents[Self.path(1)]!).last)
-        contents[Self.path(1)]![last.lowerBound + 600] ^= 1
+        let last = try #require(try SegmentFile.batches(contents[SegmentFile.path(1)]!).last)
+        contents[SegmentFile.path(1)]![last.lowerBound + 600] ^= 1
         disk.contents = contents
         let life = try Life(disk, segmentByteCount: 65536)
         #expect(life.recovered.cut != nil)
@@ -98,9 +82,9 @@ struct RecoveryTests {
     @Test("an acknowledged batch stays an error when the batch behind it was torn as well")
     func damageBeforeATornBatch() throws {
         var contents = try threeBatches()
-        let batches = try Self.batches(contents[Self.path(1)]!)
-        contents[Self.path(1)]![batches[2].lowerBound + 600] ^= 1
-        contents[Self.path(1)]![batches[1].lowerBound] ^= 1
+        let batches = try SegmentFile.batches(contents[SegmentFile.path(1)]!)
+        contents[SegmentFile.path(1)]![batches[2].lowerBound + 600] ^= 1
+        contents[SegmentFile.path(1)]![batches[1].lowerBound] ^= 1
         #expect(throws: JournalError.corrupt(segment: 1, offset: batches[1].lowerBound, .batch)) {
             try recover(contents)
         }
@@ -110,11 +94,11 @@ struct RecoveryTests {
     func lostBatch() throws {
         let whole = try threeBatches()
         var zeros = whole
-        let batches = try Self.batches(zeros[Self.path(1)]!)
-        for place in batches[1] { zeros[Self.path(1)]![place] = 0 }
+        let batches = try SegmentFile.batches(zeros[SegmentFile.path(1)]!)
+        for place in batches[1] { zeros[SegmentFile.path(1)]![place] = 0 }
         // A later batch in its place, as a misdirected write would leave it.
         var moved = whole
-        moved[Self.path(1)]!.removeSubrange(batches[1])
+        moved[SegmentFile.path(1)]!.removeSubrange(batches[1])
         for contents in [zeros, moved] {
             let recovered = try recover(contents)
             let log = try #require(recovered.groups[group])
@@ -136,9 +120,9 @@ struct RecoveryTests {
         let life = try Life(disk)
         for index in LogIndex(1)...5 { life.commit(group, entries(index...index)) }
         var contents = disk.contents
-        let batches = try Self.batches(contents[Self.path(1)]!)
-        contents[Self.path(1)]![batches[1].lowerBound] ^= 1
-        contents[Self.path(1)]![batches[2].lowerBound] ^= 1
+        let batches = try SegmentFile.batches(contents[SegmentFile.path(1)]!)
+        contents[SegmentFile.path(1)]![batches[1].lowerBound] ^= 1
+        contents[SegmentFile.path(1)]![batches[2].lowerBound] ^= 1
         #expect(throws: JournalError.corrupt(segment: 1, offset: batches[1].lowerBound, .batches)) {
             try recover(contents)
         }
@@ -149,9 +133,9 @@ struct RecoveryTests {
         let life = try Life(disk, segmentByteCount: 16384)
         for index in LogIndex(1)...7 { life.commit(group, entries(index...index)) }
         var contents = disk.contents
-        contents[Self.path(2)] = nil
+        contents[SegmentFile.path(2)] = nil
         #expect(throws: JournalError.missingSegment(2)) { try recover(contents) }
-        contents[Self.path(1)] = nil
+        contents[SegmentFile.path(1)] = nil
         let recovered = try recover(contents)
         #expect(recovered.groups[group]?.damaged == [1...4])
         #expect(recovered.groups[group]?.entries == [])
@@ -163,7 +147,7 @@ struct RecoveryTests {
         let life = try Life(disk, segmentByteCount: 16384)
         for index in LogIndex(1)...9 { life.commit(group, entries(index...index)) }
         var contents = disk.contents
-        contents[Self.path(2)] = contents[Self.path(3)]
+        contents[SegmentFile.path(2)] = contents[SegmentFile.path(3)]
         #expect(throws: JournalError.corrupt(segment: 2, offset: 0, .segmentOrder)) {
             try recover(contents)
         }
@@ -173,7 +157,7 @@ struct RecoveryTests {
     func unbegunSegment() throws {
         var contents = try threeBatches()
         for bytes in [[], [UInt8](repeating: 0, count: 4096), Array("SUNNYJNL".utf8)] {
-            contents[Self.path(2)] = bytes
+            contents[SegmentFile.path(2)] = bytes
             disk.contents = contents
             let life = try Life(disk, segmentByteCount: 32768)
             #expect(life.recovered.cut == nil)
@@ -185,7 +169,7 @@ struct RecoveryTests {
             #expect(recovered.damagedParts == [])
         }
         let remnants = [UInt8](repeating: 7, count: 3000)
-        disk.contents = [Self.path(1): remnants]
+        disk.contents = [SegmentFile.path(1): remnants]
         let life = try Life(disk)
         #expect(life.recovered.groups.isEmpty)
         let again = try Life(disk).recovered
@@ -202,7 +186,7 @@ struct RecoveryTests {
         life.settle()
         var contents = disk.contents
         #expect(disk.segments.count == 1)
-        contents[Self.path(2)] = [UInt8](repeating: 0, count: 1024)
+        contents[SegmentFile.path(2)] = [UInt8](repeating: 0, count: 1024)
         #expect(throws: JournalError.corrupt(segment: 2, offset: 0, .segmentHeader)) {
             try recover(contents)
         }
