@@ -41,7 +41,7 @@ struct ProcessMonitor {
             run.take(page.map(sight), of: node)
             onPage(node, page)
             // A node that has just started shows older topologies, in which the flag was off.
-            if let page, let allowedInEpoch, page.topologyEpoch > allowedInEpoch, !page.allowsChaos {
+            if let page, !page.allowsChaos, page.topologyEpoch > allowedInEpoch ?? .max {
                 run.abort("the cluster's flag chaos was turned off")
             }
             front.schedule(after: .milliseconds(200)) { watch(node) }
