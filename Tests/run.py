@@ -71,10 +71,11 @@ def processor_seconds(pid: int) -> float:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
-def group_of(name: str) -> str:
+def group_of(name: str, tier: str) -> str:
     """The tests of a target share a process, whose start costs more than most suites do."""
     suite = name.partition("/")[0]
-    return suite if suite.startswith("Simulator") or SLOW.match(suite) else name.partition(".")[0]
+    is_slow = SLOW.match(suite) or (suite.startswith("Simulator") and tier == "long")
+    return suite if is_slow else name.partition(".")[0]
 
 
 def listed_tests(command: list[str]) -> dict[str, str]:
@@ -106,7 +107,7 @@ class SwiftTests:
         self.suites: dict[str, list[str]] = {}
         for name, its_tier in self.listed.items():
             if re.search(pattern, name) and tier in (None, its_tier):
-                group = name.partition("/")[0] if pattern else group_of(name)
+                group = name.partition("/")[0] if pattern else group_of(name, its_tier)
                 self.suites.setdefault(group, []).append(name)
         chosen = {name for names in self.suites.values() for name in names}
         self.partial_suites = {name.partition("/")[0] for name in self.listed.keys() - chosen}

@@ -150,10 +150,11 @@ enum Checks {
     static func functionLengths(_ file: SourceFile) -> [String] {
         guard file.room != nil, file.path.hasSuffix(".swift") else { return [] }
         let code = file.swift.code
+        let opening = #/( *)(?:[@\w()]+ )*(?:func |init[?(<])/#
         return code.indices.compactMap { start in
             let line = code[start]
             guard line.mentions("func ") || line.mentions("init"),
-                let head = try? #/( *)(?:[@\w()]+ )*(?:func |init[?(<])/#.prefixMatch(in: line)
+                let head = try? opening.prefixMatch(in: line)
             else { return nil }
             let end = code[(start + 1)...].firstIndex { later in
                 let blanks = later.utf8.prefix { $0 == UInt8(ascii: " ") }.count

@@ -7,6 +7,8 @@ struct SwiftText {
     let code: [String]
     /// The comment of each line, with its slashes; empty where there is none.
     let comments: [String]
+    /// The modules that are imported, each with its line, counted from 1.
+    let imports: [(module: String, line: Int)]
 
     init(_ text: String) {
         var code: [String] = []
@@ -18,6 +20,7 @@ struct SwiftText {
         }
         self.code = code
         self.comments = comments
+        imports = Self.imports(in: code)
     }
 
     private static func split(_ line: Substring) -> (code: String, comment: String) {
@@ -46,8 +49,7 @@ struct SwiftText {
         return (code, "")
     }
 
-    /// The modules that are imported, each with its line, counted from 1.
-    var imports: [(module: String, line: Int)] {
+    private static func imports(in code: [String]) -> [(module: String, line: Int)] {
         let pattern =
             #/
             ^\s* (?:@\w+(?:\([^)]*\))?\s+)*

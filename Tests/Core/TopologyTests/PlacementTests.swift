@@ -357,7 +357,7 @@ private func checkRules(_ topology: Topology, _ wanted: Int, _ seed: UInt64) {
     }
 }
 
-@Test("Whatever joins and leaves, the placement comes to rest and keeps its promises")
+@Test("Whatever joins and leaves, the placement comes to rest and keeps its promises", .tags(.long))
 func randomWalk() {
     for seed in UInt64(1)...300 {
         var random = SeededRandom(seed: seed)

@@ -6,16 +6,17 @@ import Testing
 @Suite struct NetworkTests {
     @Test("bytes arrive complete and in order, in pieces of the network's choice")
     func order() throws {
+        let sent = pattern(400_000)
         for seed in 0..<40 as Range<UInt64> {
             let echoed = try World.simulate(seed: seed) { world in
                 let pair = try Pair(world, echoes: true)
                 for start in stride(from: 0, to: 400_000, by: 40_000) {
-                    pair.onClient { $0.write(Array(pattern(400_000)[start..<start + 40_000])) }
+                    pair.onClient { $0.write(Array(sent[start..<start + 40_000])) }
                 }
                 try world.run(for: .seconds(5))
                 return (pair.client.bytes, pair.client.pieces, pair.errors.lines)
             }
-            #expect(echoed.0 == pattern(400_000))
+            #expect(echoed.0 == sent)
             #expect(echoed.1 > 1)
             #expect(echoed.2.isEmpty)
         }

@@ -69,7 +69,9 @@ private actor OversizedService: ShardService {
             })
     }
 
-    @Test("a chore whose entry is too large is set aside at all nodes, and billing goes on")
+    @Test(
+        "a chore whose entry is too large is set aside at all nodes, and billing goes on",
+        .tags(.long))
     func oversizedEntry() throws {
         let recorder = CallRecorder()
         let verdict = try bill { [OversizedService($0, recorder)] }
@@ -79,7 +81,7 @@ private actor OversizedService: ShardService {
         #expect(Dictionary(grouping: recorder.calls) { $0[0] }.values.allSatisfy { $0.count <= 2 })
     }
 
-    @Test("services begin and open in the list's order, and end in reverse")
+    @Test("services begin and open in the list's order, and end in reverse", .tags(.long))
     func order() throws {
         let recorder = CallRecorder()
         let verdict = try bill { recorder.services(of: $0) }
