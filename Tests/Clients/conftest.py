@@ -30,9 +30,9 @@ from support.waiting import pass_midnight
 
 CLONE_NEWNET = 0x4000_0000
 
-# Tests wait for timers about as long as they compute, and `make test` fills the gaps with Swift
-# tests. More workers end no sooner on two cores, and make nodes miss their heartbeats.
-WORKER_COUNT = 3
+# Tests wait for timers about as long as they compute, and long ones twice as long. Swift tests fill
+# the gaps. More workers end no sooner on two cores, and make nodes miss their heartbeats.
+WORKER_COUNT, LONG_WORKER_COUNT = 3, 4
 
 # On one disk, every node's sync would wait for the writes of all other tests.
 MEMORY_FOLDER = "/dev/shm"
@@ -43,6 +43,7 @@ MEMORY_BYTES_MIN = 10 << 30
 # between those that wait.
 LONGEST = [
     *("shops", "membership", "package", "restore", "console_pages", "operator_console"),
+    *("go_live", "calendar", "traps", "lost_access"),
     *("rolling_upgrade", "vault_cluster", "openapi", "link_credentials", "checkout_page"),
     *("chaos_deployed", "cut_over", "restore_window", "web_links", "webhooks"),
     *("chaos_processes", "signer", "routing", "shop", "bench", "cluster", "lake", "backups"),
@@ -56,10 +57,11 @@ LONGEST = [
 RETURNED = pytest.StashKey[list[tuple[Path, int]]]()
 
 
-def pytest_xdist_auto_num_workers() -> int:
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     """Several files at a time, where each can have a network of its own."""
     probe = subprocess.run(["unshare", "--net", "true"], capture_output=True, check=False)
-    return WORKER_COUNT if probe.returncode == 0 else 0
+    count = LONG_WORKER_COUNT if config.getoption("tier") == "long" else WORKER_COUNT
+    return count if probe.returncode == 0 else 0
 
 
 def has_memory_folder() -> bool:
