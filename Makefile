@@ -271,6 +271,9 @@ test-tiers: ### Fail if a test was in neither the last `test` nor the last `test
 weight: test-tiers ### After both tiers: keep their times and sizes as those of a release.
 	@python3 Tests/weight.py "$(RECORDS)"
 
+# Swift's threads set their own niceness, which would undo `nice` for root.
+WHEN_IDLE := chrt --idle 0
+
 # The parts that Tests/run.py calls.
 .PHONY: check build-setup test-setup test-long-setup build-quick build-quick-tests \
   build-long-tests test-clients test-virtual
@@ -286,7 +289,7 @@ build-quick:
 
 # Only the tests, as the programs are running and must not be linked again.
 build-quick-tests:
-	@nice -n 19 $(SWIFT_BUILD) $(DEMO_FLAGS) --product sunnyPackageTests \
+	@$(WHEN_IDLE) $(SWIFT_BUILD) $(DEMO_FLAGS) --product sunnyPackageTests \
 	  --explicit-target-dependency-import-check error
 
 build-long-tests:
@@ -298,7 +301,7 @@ test-clients:
 
 # With a folder of its own, as pytest removes those of other runs.
 test-virtual:
-	cd Tests/Clients && SUNNY_BIN="$(BINARY)" nice -n 19 $(PYTEST) --tier=virtual \
+	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(WHEN_IDLE) $(PYTEST) --tier=virtual \
 	  --basetemp="$(abspath $(SUNNY_SCRATCH))/virtual" $(ARGS)
 
 COVERAGE ?= $(SUNNY_SCRATCH)/coverage

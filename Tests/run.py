@@ -42,6 +42,9 @@ SLOW = re.compile(
 # millions, for backtraces that it does not print.
 VARIABLES = {"NO_COLOR": "1", "SWT_SWIFT_ERROR_BACKTRACING_ENABLED": "0"}
 
+# Swift's threads set their own niceness, which would undo `nice` for root.
+WHEN_IDLE = ["chrt", "--idle", "0"]
+
 TEST_ENDED = re.compile(
     r"\S Test (?!run |case )(.+?)(?: with \d+ test cases?)? (passed|failed) after"
 )
@@ -130,7 +133,7 @@ class SwiftTests:
         command = [*self.command, "--no-parallel", "--filter", f"^({wanted})(/|$)"]
         tally, lines, spent, count = Tally(), [], 0.0, 0
         with subprocess.Popen(
-            command if real_time else ["nice", "-n", "19", *command],
+            command if real_time else [*WHEN_IDLE, *command],
             cwd=ROOT,
             env={**os.environ, **VARIABLES},
             stdout=subprocess.PIPE,
