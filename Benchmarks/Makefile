@@ -20,7 +20,7 @@ script = cd .. && SUNNY_BIN="$(BINARY)" PYTHONPATH="$$PWD/Tests/Clients" \
   "$(call from_root,$(SUNNY_VENV))/bin/python" Benchmarks/bench_$(subst -,_,$(1)).py
 
 # Each of these only runs the script of its name.
-SCRIPTS := allocations bandwidth books card-ranges cards console due edge exposure \
+SCRIPTS := allocations bandwidth books builds card-ranges cards console due edge exposure \
   filings move neighbours operations \
   operator-console restore routes search settlement snapshot statements till waiting
 .PHONY: help build setup browser rivals machine release payments firewall lake $(SCRIPTS)
@@ -56,6 +56,7 @@ $(SCRIPTS): build setup
 allocations: ## Count the allocations of a payment, and name their sources.
 bandwidth: browser ## Measure a list's sizes, and payments at 50 kbit/s with loss.
 books: ## Measure the time and memory of a trial balance and a journal.
+builds: ## Measure the waits of users beside those of a program that is optimized more.
 card-ranges: ## Measure a pack of three million card ranges.
 cards: ## Measure the import, export and re-encryption of a million cards, beside payments.
 console: browser ## Measure the first view and a live view of a merchant.
