@@ -74,10 +74,10 @@ def processor_seconds(pid: int) -> float:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
-def group_of(name: str, tier: str) -> str:
+def group_of(name: str, tier: str | None) -> str:
     """The tests of a target share a process, whose start costs more than most suites do."""
     suite = name.partition("/")[0]
-    is_slow = SLOW.match(suite) or (suite.startswith("Simulator") and tier == "long")
+    is_slow = SLOW.match(suite) or (suite.startswith("Simulator") and tier != "first")
     return suite if is_slow else name.partition(".")[0]
 
 
@@ -110,7 +110,7 @@ class SwiftTests:
         self.suites: dict[str, list[str]] = {}
         for name, its_tier in self.listed.items():
             if re.search(pattern, name) and tier in (None, its_tier):
-                group = name.partition("/")[0] if pattern else group_of(name, its_tier)
+                group = name.partition("/")[0] if pattern else group_of(name, tier)
                 self.suites.setdefault(group, []).append(name)
         chosen = {name for names in self.suites.values() for name in names}
         self.partial_suites = {name.partition("/")[0] for name in self.listed.keys() - chosen}

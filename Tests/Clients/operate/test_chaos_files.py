@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
-from support.chaos import broken, play
+from support.chaos import VIRTUAL_SECONDS_MAX, broken, play
 from support.demo import run
 
 POLICY = "\nrouting: {{strategy: ordered, rules: [{{name: all, links: [{}]}}]}}\n"
@@ -82,10 +82,11 @@ def test_a_failure_shrinks_and_keeps_its_files(folder: Path, tmp_path: Path) -> 
         "steps: [{fault: acquirer-slow, link: second, by: 3s, at: 0s, for: 4s},\n"
         "  {fault: kill, target: every node, at: 2s, for: 1s}, {fault: backup, at: 4s}]\n"
     )
-    done = run("chaos", "shrink", os.path.relpath(path), "--into", small, timeout=600)
+    words = [os.path.relpath(path), "--into", small]
+    done = run("chaos", "shrink", *words, timeout=VIRTUAL_SECONDS_MAX)
     assert done.returncode == 0, done.stderr
     assert "fault: backup" not in small.read_text()
-    assert "node3 is us-1" in run("chaos", "explain", small).stdout
+    assert "node3 is us-1" in run("chaos", "explain", small, timeout=VIRTUAL_SECONDS_MAX).stdout
     assert broken(*play(small))
 
 

@@ -196,6 +196,7 @@ def test_a_node_that_starts_with_an_older_topology_does_not_end_a_run(tmp_path):
         with harness(scenario(tmp_path, 4, *steps), *words) as process:
             [verdict] = json.loads(process.communicate(timeout=300)[0])
         assert "abort_reason" not in verdict
+        assert "evidence" in verdict["steps"][-1]
     finally:
         demo.stop()
 

@@ -154,7 +154,7 @@ struct ChaosPlayer: Sendable {
             ?? ProcessCluster(
                 scenario, in: place.folder, on: network, oldRelease: oldRelease)
         defer { cluster.rigging?.probe.close() }
-        let chaos = try ProcessChaos(scenario, cluster, allowedInEpoch: foreign?.allowedInEpoch)
+        let chaos = try ProcessChaos(scenario, cluster, allowedInEpoch: foreign?.askForEpoch())
         chaos.run.onProgress = progress
         chaos.run.objection = { foreign?.objection(to: $0.fault, of: $0.nodes) }
         let seen = chaos.play { Self.isInterrupted.load(ordering: .relaxed) }

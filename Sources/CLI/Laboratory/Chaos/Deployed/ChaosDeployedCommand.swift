@@ -109,8 +109,7 @@ struct ChaosDeployedCommand: ParsableCommand {
         let turn = try plan.steps.isEmpty ? nil : UndoJournal.takeTurn()
         defer { withExtendedLifetime(turn) {} }
         try checkJournals()
-        if !yes { try checkAgain(cluster, for: plan) }
-        let seen = try play(plan, on: cluster, file)
+        let seen = try play(plan, on: yes ? cluster : checkAgain(cluster, for: plan), file)
         let words = ["sunny"] + CommandLine.arguments.dropFirst().filter { $0 != "--yes" }
         let verdict = ChaosVerdict(
             plan, on: .deployed, seen,
@@ -145,7 +144,9 @@ struct ChaosDeployedCommand: ParsableCommand {
     }
 
     /// The question may have been open for hours.
-    private func checkAgain(_ shown: DeployedCluster, for plan: ChaosScenario) throws {
+    private func checkAgain(
+        _ shown: DeployedCluster, for plan: ChaosScenario
+    ) throws -> DeployedCluster {
         let now = try DeployedCluster.onceHealthy(node)
         try checkConsent(of: now, to: plan)
         guard now.name == shown.name, now.liveLinks == shown.liveLinks,
@@ -155,6 +156,7 @@ struct ChaosDeployedCommand: ParsableCommand {
                 .tryAgain, "the cluster has changed since the plan was shown", at: now.name,
                 remedy: "repeat this command")
         }
+        return now
     }
 
     private func checkConsent(

@@ -33,7 +33,7 @@ struct ForeignCluster: Sendable {
     let folder: DemoFolder
     let cluster: ChaosCluster
     /// The topology's epoch in which the flag `chaos` was seen on.
-    private(set) var allowedInEpoch: UInt64 = 0
+    private var allowedInEpoch: UInt64 = 0
     private let ids: [ChaosMachine: String]
     private let permitted: [String]
 
@@ -62,6 +62,12 @@ struct ForeignCluster: Sendable {
             }
             allowedInEpoch = max(allowedInEpoch, page.topologyEpoch)
         }
+    }
+
+    /// The epoch in which the cluster allows the next scenario, or else 0, so that any node whose
+    /// flag is off ends it. The flag or the folder's cluster may have changed since the last one.
+    func askForEpoch() -> UInt64 {
+        (try? ForeignCluster(dir: folder.path, mayTouch: permitted))?.allowedInEpoch ?? 0
     }
 
     /// A healthy node is not ready either for the moment in which a leadership moves.
