@@ -193,7 +193,7 @@ def test_a_node_that_starts_with_an_older_topology_does_not_end_a_run(tmp_path):
     words = ["--dir", demo.folder, "--may-touch", "eu-1,us-1,ap-1"]
     try:
         allow(demo.start(), "on")
-        with harness(scenario(tmp_path, 4, *steps), *words) as process:
+        with harness(scenario(tmp_path, 5, *steps), *words) as process:
             [verdict] = json.loads(process.communicate(timeout=300)[0])
         assert "abort_reason" not in verdict
         assert "evidence" in verdict["steps"][-1]
