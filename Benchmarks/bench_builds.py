@@ -14,12 +14,13 @@ import tempfile
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from support.checkout import fetch, new_session
 from support.console import join
 from support.demo import Demo, binary
-from support.money import operate
+from support.money import Merchant, operate
 from support.processors import ProcessorDemo, running_demo
 from support.stripe_account import StripeAccount
 
@@ -40,10 +41,12 @@ def milliseconds(succeeds: Callable[[], object], count: int = REQUEST_COUNT) -> 
 def waits(folder: Path) -> Iterator[tuple[str, float]]:
     demo = Demo(folder / "pages")
     try:
-        url = new_session(demo.start().client.v1, 1099).url
-        owner = join(demo, demo.get("/v1/account").json["id"])
+        shop = Merchant(demo.start())
+        url, owner = new_session(shop.v1, 1099).url, join(demo, shop.id)
+        pay = partial(demo.send, "POST", "/v1/payment_intents", SALE)
+        key = {"Authorization": f"Bearer {shop.key}"}
         requests = {
-            "a payment": lambda: demo.post("/v1/payment_intents", SALE).status == 200,
+            "a payment": lambda: pay(headers=key).status == 200,
             "a Checkout page": lambda: fetch(url).status == 200,
             "a console's page": lambda: all(owner.get(it).status == 200 for it in CONSOLE_PAGE),
         }
